@@ -23,6 +23,7 @@ STATE_CONTRACTS = (
     "StakeOperators",
     "Blocks",
     "States",
+    "Paths",  # from version 2 on
 )
 QUORUM = "QuorumOperators"  # one for each network whose validators operate a proven state
 THIRD_VAULT = ("Vault3", "Guard")
@@ -34,6 +35,8 @@ CONTRACTS = (
 )
 FIRST_VAULT = "Vault1"  # has no source any more, and never changes: networks run on it
 VAULTS = {1: FIRST_VAULT, 2: "Vault", 3: "Vault3"}  # by version
+# The contracts of proven states that version 2 has replaced. They too are kept without sources.
+FIRST_STATES = {name: f"{name}1" for name in ("StatesFactory", "Blocks", "States", QUORUM)}
 DIRECTORY = "artifacts"
 
 

@@ -26,12 +26,20 @@ def test_every_contract_of_the_room_has_an_artifact():
     # Files with names in lower case are modules.
     sources = {path.stem for folder in (ROOM, STATES) for path in folder.rglob("[A-Z]*.vy")}
     files = {path.stem for path in (ROOM / artifacts.DIRECTORY).glob("*.json")}
-    assert sources == files - {artifacts.FIRST_VAULT} == set(artifacts.CONTRACTS)
+    replaced = {artifacts.FIRST_VAULT, *artifacts.FIRST_STATES.values()}
+    assert sources == files - replaced == set(artifacts.CONTRACTS)
 
 
 def test_the_first_vault_is_that_of_the_first_release():
     code = artifacts.load(artifacts.FIRST_VAULT).bytecode
     released = "4f755177175fa88594d5912a585f7cab1690567a4362503e5fd4e10958b2092f"
+    assert sha256(code.encode()).hexdigest() == released
+
+
+def test_the_first_contracts_of_proven_states_are_the_released_ones():
+    names = [name for name in (*artifacts.STATE_CONTRACTS, artifacts.QUORUM) if name != "Paths"]
+    code = "".join(artifacts.load(artifacts.FIRST_STATES.get(one, one)).bytecode for one in names)
+    released = "4871532100e760aace1d06f5cdd4eb4d3cfaffa444ab2af4cd5b20c54d57184a"
     assert sha256(code.encode()).hexdigest() == released
 
 

@@ -41,6 +41,22 @@ def deploy(
     seat_stake: Annotated[str, typer.Option(help="Stake tokens for an operator's seat.")] = "1000",
     bond: Annotated[str, typer.Option(help="Stake tokens for a bond in state 0.")] = "1000",
     inbox_fee: Annotated[str, typer.Option(help="Coins for an entry in state 0.")] = "0.0001",
+    grace_seconds: Annotated[
+        int | None,
+        typer.Option(
+            min=0,
+            help="Seconds that an operator has left once a missed deadline is announced, for a "
+            "proof at most an hour; default: a day, or 0 on a development chain.",
+        ),
+    ] = None,
+    grace_blocks: Annotated[
+        int | None,
+        typer.Option(
+            min=0,
+            help="Blocks that the chain must also have made by then; default: 150, or 0 on a "
+            "development chain.",
+        ),
+    ] = None,
     yes: YesOption = False,
 ) -> None:
     """Deploy the contracts of proven states. On a devnet, also register state 1 with its tokens.
@@ -61,7 +77,8 @@ def deploy(
         decimals, folder = plain.decimals(stake), options.records(plain) / "deployment"
         amounts = [amount_in(one, decimals) for one in (state_fee, token_fee, seat_stake, bond)]
         amounts.append(amount_in(inbox_fee, COIN_DECIMALS))
-        plan = StatesPlan(chosen, stake, *amounts)
+        grace = _grace(plain.chain_id, grace_seconds, grace_blocks)
+        plan = StatesPlan(chosen, stake, *amounts, *grace)
         plan.check_keys(plain.chain_id)
         if local:
             local.fund(plain.sender.address)
@@ -80,12 +97,28 @@ def deploy(
 
 @app.command("check", epilog="Example: outcry state check")
 def check(options: ContractOptions) -> None:
-    """Verify that code and wiring of the contracts are this release's, and show their terms.
+    """Verify that code and wiring of the contracts are a release's, and show their terms.
 
     It does not verify the ceremony: outcry ceremony verify does.
     """
     with options.connect() as chain:
         options.show(_facts(chain) | {"states": chain.state_count()})
+
+
+def _grace(chain_id: int, seconds: int | None, blocks: int | None) -> list[int]:
+    from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
+    from outcry.features.states.types.blocks import GRACE_BLOCKS, GRACE_BLOCKS_MAX, GRACE_S_MAX
+
+    if seconds is None:
+        seconds = 0 if chain_id in DEVELOPMENT_CHAINS else GRACE_S_MAX
+    if blocks is None:
+        blocks = 0 if chain_id in DEVELOPMENT_CHAINS else GRACE_BLOCKS
+    if seconds > GRACE_S_MAX or blocks > GRACE_BLOCKS_MAX:
+        raise typer.BadParameter(
+            f"the grace period is too long; give at most --grace-seconds {GRACE_S_MAX} and "
+            f"--grace-blocks {GRACE_BLOCKS_MAX}"
+        )
+    return [seconds, blocks]
 
 
 def _keys(folder: Path | None) -> "StateKeys":
@@ -109,6 +142,7 @@ def _facts(chain: "StatesChain") -> dict[str, Any]:
     return {
         "contract": chain.states.address,
         "chain_id": chain.chain_id,
+        "version": chain.deployment.version,
         "development_keys": plan.has_development_keys,
         "ceremony": "0x" + plan.keys.ceremony.hex(),
         "piece_sizes": sorted(plan.keys.pieces),
@@ -116,4 +150,6 @@ def _facts(chain: "StatesChain") -> dict[str, Any]:
         "state_fee": stake_text(chain, plan.state_fee),
         "token_fee": stake_text(chain, plan.token_fee),
         "seat_stake": stake_text(chain, plan.seat_stake),
+        "grace_seconds": plan.grace_s,
+        "grace_blocks": plan.grace_blocks,
     }

@@ -23,6 +23,7 @@ from outcry.features.states.holder.payments import ExitPayment
 from outcry.features.states.settlement.chain import StatesChain
 from outcry.features.states.settlement.quorum import follows_vault
 from outcry.features.states.settlement.state import StateContract
+from outcry.features.states.types.blocks import PATH_GAS
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.primitives.text.human_text import harmless
 from outcry.settlement import Exits
@@ -60,6 +61,8 @@ class StateHoldings(Holdings):
         payments, history = [payment for payment, _ in self._outcomes], self._owner.history
         if payments and self._has_ended():
             gas = sum(STATE_GAS[payment.kind] for payment in payments)
+            if not self._kept.deployment.needs_exit_key:
+                gas += PATH_GAS * sum(payment.kind == "exited" for payment in payments)
             gas += 0 if history.is_closed else CLOSING_GAS
             return Cost(gas + (REVERTING_GAS if history.pending else 0))
         claims = sum(payment.kind == "claimed" for payment in payments)
@@ -164,7 +167,7 @@ def find_states(request: ExitRequest) -> Iterator[Holdings]:
 
 @exit_kit_ledgers.add
 def keep_states(exits: Exits, wallet: Path, kit: Path) -> None:
-    """Put the address, the exit key and a snapshot of each of the wallet's states into the `kit`.
+    """Put the address, any exit key and a snapshot of each of the wallet's states into the `kit`.
 
     Errors: `StateFolderUnusable`, OSError.
     """

@@ -22,7 +22,9 @@ if TYPE_CHECKING:
 
 ExitKeyOption = Annotated[
     Path | None,
-    typer.Option(metavar="FILE", help="The exit's proving key; default: kept, or the operator's."),
+    typer.Option(
+        metavar="FILE", help="The exit's proving key, which only contracts of version 1 need."
+    ),
 ]
 
 

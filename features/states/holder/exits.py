@@ -19,6 +19,7 @@ from outcry.features.states.lib.faults import StateKeyNotStored, StateKeyUnusabl
 from outcry.features.states.lib.keys import load_key
 from outcry.features.states.lib.statements import EXIT, ExitClaim
 from outcry.features.states.settlement.connection import StateCall
+from outcry.features.states.settlement.deadlines import DeadlineStep, step_to_close, step_to_revert
 from outcry.features.states.settlement.history import StateHistory
 from outcry.features.states.settlement.quorum import closing_after_stop
 from outcry.features.states.types.slots import Slot, Target
@@ -32,6 +33,7 @@ UNCHOSEN_ITEMS_MAX: Final = 4  # of such tokens: payments in a run, and forced w
 
 _Kind = Literal[
     "claimed",
+    "announced",
     "reverted",
     "closed",
     "forced",
@@ -90,9 +92,9 @@ class StateExit:
         return wanted, skipped
 
     def can_close(self) -> bool:
-        """Whether an inbox entry was overdue at the last reading, so that `steps` closes it."""
-        entry = self._first_due()
-        return entry is not None and self._history.head.time_s > entry[0]
+        """Whether an inbox entry's grace period is over, so that `steps` closes the state."""
+        step = self._closing()
+        return step is not None and self._is_due(step) and not step.is_announcement
 
     def has_pending_money(self) -> bool:
         """Whether a block that was not final at the last reading pays the owner."""
@@ -138,23 +140,30 @@ class StateExit:
 
     def _enforce_deadlines(self) -> Iterator[ExitStep]:
         """Close first: otherwise the operator could commit again after the revert."""
-        state, now_s, sender = self._state, self._history.head.time_s, self._sender.wallet.address
-        if (entry := self._first_due()) and now_s > entry[0]:
-            what = f"the state, because inbox entry {entry[1]} is overdue"
-            yield self._attempt("closed", what, state.close_overdue(entry[1]))
-        elif call := closing_after_stop(state):
+        sender = self._sender.wallet.address
+        if not self.can_close() and (call := closing_after_stop(self._state)):
             step = self._attempt("closed", "the state, because its vault has stopped", call)
-            if step.kind == "failed" or self._sender.sync().is_closed:
+            self._history = self._sender.sync()
+            if step.kind == "failed" or self._history.is_closed:
                 yield step
-        if self._history.pending and now_s > self._proof_due():
-            what = f"the overdue block {self._history.final + 1} and all later ones"
-            yield self._attempt("reverted", what, state.revert_blocks())
+        if (entry := self._first_due()) and (due := self._closing()) and self._is_due(due):
+            fact = f"inbox entry {entry[1]} is overdue"
+            if due.is_announcement:
+                yield self._attempt("announced", f"that {fact}", due.call)
+            else:
+                yield self._attempt("closed", f"the state, because {fact}", due.call)
+        if (due := self._reverting()) and self._is_due(due):
+            block = f"block {self._history.final + 1}"
+            if due.is_announcement:
+                yield self._attempt("announced", f"that {block} is overdue", due.call)
+            else:
+                yield self._attempt("reverted", f"the overdue {block} and all later ones", due.call)
         if self._chain.owed(sender):
             yield self._attempt("claimed", "your share of the bond", self._chain.pay_owed(sender))
         self._history = self._sender.sync()
 
     def _leave_closed_state(self) -> Iterator[ExitStep]:
-        """Claims and refunds are paid even without the proving key, which only balances need."""
+        """Claims and refunds are paid even without the proving key, which balances may need."""
         try:
             yield from self._pay([*self._claims(), *self._refunds(), *self._exits()])
         except (ExitKeyMissing, StateKeyNotStored, StateKeyUnusable):
@@ -185,8 +194,12 @@ class StateExit:
                 yield ExitPayment("exited", account, token, units, call)
 
     def _proved_exit(self, account: int, token: int) -> StateCall:
-        claim = ExitClaim.of(self._history.ledger, account, token)
-        proof = self._prover.prove(EXIT, claim, self._history.ledger)
+        ledger = self._history.ledger
+        claim = ExitClaim.of(ledger, account, token)
+        if self._chain.deployment.needs_exit_key:
+            proof = self._prover.prove(EXIT, claim, ledger)
+        else:
+            proof = ledger.exit_path(account, token)
         return self._state.exit(account, token, claim.units, proof)
 
     def _pay(self, payments: Iterable[ExitPayment]) -> Iterator[ExitStep]:
@@ -211,17 +224,17 @@ class StateExit:
 
     def _waiting(self) -> ExitStep:
         history, waits = self._history, []
-        if history.pending:
-            waits.append((self._proof_due(), f"block {history.final + 1} is proved or overdue"))
-        if entry := self._first_due():
-            waits.append(
-                (entry[0], "the operator has served the inbox, or the state can be closed")
-            )
+        if step := self._reverting():
+            end = "overdue" if step.is_announcement else "can be reverted"
+            waits.append((step.from_s, f"block {history.final + 1} is proved or {end}"))
+        if step := self._closing():
+            end = "that is overdue" if step.is_announcement else "the state can be closed"
+            waits.append((step.from_s, f"the operator has served the inbox, or {end}"))
         if not waits:
             return ExitStep("waiting", "nothing is overdue, and only owners can force withdrawals")
         until_s, what = min(waits)
-        left = duration_text(1_000 * max(1, until_s + 1 - history.head.time_s))
-        return ExitStep("waiting", f"wait up to about {left}, until {what}", until_s + 1)
+        left = duration_text(1_000 * max(1, until_s - history.head.time_s))
+        return ExitStep("waiting", f"wait up to about {left}, until {what}", until_s)
 
     def _attempt(
         self, kind: _Kind, what: str, call: StateCall, *, is_capped: bool = False
@@ -300,10 +313,21 @@ class StateExit:
     def _first_due(self) -> tuple[int, int] | None:
         """Deadline and index of the entry that can close the state first."""
         entries = {} if self._history.is_closed else self._sender.waiting_entries()
+        if entries and self._chain.plan.has_grace:  # only the oldest can be announced
+            return entries[min(entries)].number, min(entries)
         return min(((slot.number, at) for at, slot in entries.items()), default=None)
 
-    def _proof_due(self) -> int:
-        return self._state.block(self._history.final + 1).deadline_s
+    def _closing(self) -> DeadlineStep | None:
+        entry = self._first_due()
+        return step_to_close(self._state, entry[1], entry[0]) if entry else None
+
+    def _reverting(self) -> DeadlineStep | None:
+        if not self._history.pending:
+            return None
+        return step_to_revert(self._state, self._state.block(self._history.final + 1).deadline_s)
+
+    def _is_due(self, step: DeadlineStep) -> bool:
+        return self._history.head.time_s >= step.from_s
 
     def _text(self, payment: ExitPayment) -> str:
         account, amount = payment.account, self._sender.tokens.text(payment.token, payment.units)

@@ -77,11 +77,13 @@ class StateFolder:
         return self._key if has_key(key, self._key) else None
 
     def copy_from(self, source: "StateFolder", kept: KeptState) -> bool:
-        """Keep a state and its exit key, and return whether the key was found.
+        """Keep a state and any exit key that it needs, and return whether that was found.
 
         Errors: `StateFolderUnusable`, OSError.
         """
         self.store.put("state.json", kept)
+        if not kept.deployment.needs_exit_key:
+            return True
         key = kept.deployment.plan.keys.exit
         if not self.kept_key(key) and has_key(key, file := source.kept_key(key) or key_path(key)):
             self.store.write(self._key.name, file.read_bytes())
@@ -100,7 +102,7 @@ class StateFolder:
         return {int(one.stem) for one in self.path.glob("*.deposited") if one.stem.isdecimal()}
 
     def prepare_exit(self, state: StateContract, link: OperatorLink, file: Path | None) -> None:
-        """Verify the contracts, and keep their address and the exit's proving key.
+        """Verify the contracts, and keep their address and any proving key that an exit needs.
 
         Errors: `StatesNotGenuine`, `StateFolderUnusable`, OSError, and those of `exit_key`.
         """
@@ -108,9 +110,10 @@ class StateFolder:
         if not chain.is_verified and verify_states(chain, chain.states.address) != deployment:
             raise StateFolderUnusable(f"{self.path} is of an earlier deployment; move it away")
         chain.is_verified = True
-        content = self.exit_key(deployment.plan.keys.exit, link, file).read_bytes()
+        if deployment.needs_exit_key:
+            content = self.exit_key(deployment.plan.keys.exit, link, file).read_bytes()
+            self.store.write(self._key.name, content)
         self.keep(state)
-        self.store.write(self._key.name, content)
 
     def keep(self, state: StateContract) -> None:
         """Note a verified state for `kept_states`. Errors: `StateFolderUnusable`."""

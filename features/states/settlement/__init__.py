@@ -10,6 +10,7 @@ deployment  deploying and verifying
 chain       what all states share: registries and burner
 state       reads and calls of one state
 quorum      a state that a vault's validators operate
+deadlines   the two steps against an overdue block or inbox entry
 upkeep      proofs, reverts and payouts, which anybody can send
 messages    what owners sign
 history     a state as its logs give it

@@ -6,7 +6,11 @@ from typing import Any, NamedTuple, Self
 import msgspec
 
 from outcry.features.states.settlement.connection import BoundContract, EvmConnection, StateCall
-from outcry.features.states.settlement.deployment import StatesDeployment, verify_states
+from outcry.features.states.settlement.deployment import (
+    StatesDeployment,
+    artifact_of,
+    verify_states,
+)
 from outcry.features.states.types.slots import Slot
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement.deploying.discovery import described_token
@@ -174,4 +178,5 @@ class StatesChain(EvmConnection):
         return self.blocks.call("pay_owed", receiver)
 
     def _contract(self, name: str) -> BoundContract:
-        return BoundContract(self.web3, name, self.deployment.address(name))
+        artifact = artifact_of(name, self.deployment.version)
+        return BoundContract(self.web3, artifact, self.deployment.address(name))

@@ -152,9 +152,7 @@ class EvmConnection(Closing):
         it when you have noted the result. If the transaction has surely failed, it is gone.
         Errors: `TransactionReverted`, `StateRecordUnusable`, any other `ChainFault`.
         """
-        folder, key = (once.parent, once.name) if once else (None, "")
-        records = RecordFolder(folder, has_header=False, suffix="", unusable=StateRecordUnusable)
-        return self.send_recorded(call, records, key)
+        return self.send_recorded(call, *_record_in(once))
 
     def send_recorded(self, call: StateCall, records: RecordFolder, key: str) -> Receipt:
         """Send a call as `send` does, but keep its record under a key of the given store."""
@@ -212,6 +210,19 @@ def _chain_id(urls: Sequence[str]) -> int:
         raise ChainContradiction(f"it names no chain: {fault}") from None
     finally:
         endpoints.close()
+
+
+def is_recorded(call: StateCall, once: Path) -> bool:
+    """Whether `send` has begun this very call with the file `once`."""
+    try:
+        return _recorded(*_record_in(once), call) is not None
+    except StateRecordUnusable:
+        return False
+
+
+def _record_in(file: Path | None) -> tuple[RecordFolder, str]:
+    folder, key = (file.parent, file.name) if file else (None, "")
+    return RecordFolder(folder, has_header=False, suffix="", unusable=StateRecordUnusable), key
 
 
 def _recorded(records: RecordFolder, key: str, call: StateCall) -> Sent | None:

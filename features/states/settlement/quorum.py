@@ -9,14 +9,19 @@
 Tokens go by the vault's ids. Any method that reads can raise a `ChainFault`.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple, Self
 
 from outcry.features.states.settlement.chain import StatesChain
-from outcry.features.states.settlement.connection import COIN, BoundContract, StateCall
-from outcry.features.states.settlement.deployment import Progress, creation_code
+from outcry.features.states.settlement.connection import COIN, BoundContract, StateCall, is_recorded
+from outcry.features.states.settlement.deployment import (
+    Progress,
+    StatesVersion,
+    artifact_of,
+    creation_code,
+)
 from outcry.features.states.settlement.faults import QuorumNotGenuine, QuorumTermsUnfit
 from outcry.features.states.settlement.state import StateContract
 from outcry.features.states.types.blocks import PIECES_MAX, StateBlock
@@ -33,6 +38,7 @@ from outcry.settlement.rollups import Signer, VaultRollup
 
 INBOX_FEE_WEI_MAX = 2 * 10**16  # as in `States.vy`; more: refused with E792
 CLOSING_GAS_MAX = 300_000  # a contract that needs more to close its state is not called
+_WIDE_VAULT = 3  # the first version with more than 32 signers
 _NO_STATE = 2**256 - 1
 
 
@@ -47,9 +53,9 @@ class QuorumPlan(NamedTuple):
     bond: int
     inbox_fee: int
 
-    def creation(self, chain: StatesChain) -> bytes:
-        """What creates the contract."""
-        return creation_code(QUORUM, chain.states.address, *self)
+    def creation(self, chain: StatesChain, version: StatesVersion = 2) -> bytes:
+        """What creates the contract. That of version 1 takes only 32 signers."""
+        return creation_code(artifact_of(QUORUM, version), chain.states.address, *self)
 
 
 class QuorumContract:
@@ -64,15 +70,18 @@ class QuorumContract:
 
     @classmethod
     def verified(cls, state: StateContract, vault: bytes, provers: bytes) -> Self:
-        """The state's operators, if they have this release's code for this vault and account.
+        """The state's operators, if they have a release's code for this vault and account.
 
         Errors: `QuorumNotGenuine`, `StateNotFound`.
         """
         terms, web3 = state.standing().terms, state.chain.web3
         quorum, shown = cls(state, terms.operators, vault), checksum_address(terms.operators)
-        creation = QuorumPlan(vault, provers, terms.bond, terms.fee_max).creation(state.chain)
+        plan = QuorumPlan(vault, provers, terms.bond, terms.fee_max)
         created = view_if_there(web3, shown, "CREATED()(uint256)", None)
-        if created is None or creation_block(web3, shown, created, creation) is None:
+        if created is None or all(
+            creation_block(web3, shown, created, one) is None
+            for one in _creations(state.chain, plan)
+        ):
             raise QuorumNotGenuine(
                 f"the operator of state {state.number}, {shown}, is not this release's contract "
                 "for this network's vault and provers"
@@ -149,6 +158,14 @@ class QuorumContract:
         return self._own.call("close")
 
 
+def _creations(chain: StatesChain, plan: QuorumPlan) -> Iterator[bytes]:
+    """The creation code of each version that takes as many signers as the vault, newest first."""
+    yield plan.creation(chain)
+    vault = checksum_address(plan.vault)
+    if view_if_there(chain.web3, vault, "version()(uint256)", 1) < _WIDE_VAULT:
+        yield plan.creation(chain, 1)
+
+
 def follows_vault(state: StateContract, vault: bytes) -> bool:
     """Predict whether a state can be closed once this vault has stopped. It verifies nothing.
 
@@ -200,7 +217,9 @@ def deploy_quorum(
         raise QuorumTermsUnfit("an inbox fee is at most 0.02 of the coin")
     for token in tokens:
         _vault_token(BoundContract(chain.web3, "Vault", plan.vault), token)
-    address = chain.send(StateCall(None, plan.creation(chain)), folder / f"{QUORUM}.json").contract
+    record, call = folder / f"{QUORUM}.json", StateCall(None, plan.creation(chain))
+    earlier = StateCall(None, plan.creation(chain, 1))
+    address = chain.send(earlier if is_recorded(earlier, record) else call, record).contract
     if address is None:
         raise ChainContradiction("the receipt of a deployment names no contract")
     own = BoundContract(chain.web3, QUORUM, address)

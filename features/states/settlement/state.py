@@ -22,6 +22,7 @@ from outcry.settlement.reading import BlockId
 _STORED = {"time_s": 32, "deadline_s": 32, "consumed": 32, "operator": 160}
 _STORED_WORDS = 4  # of a block
 _WORD_BITS = 256
+_SIBLINGS = 3  # on each level of a path
 
 
 class StateStanding(NamedTuple):
@@ -317,8 +318,12 @@ class StateContract:
         return self._states.call("claim", self.number, number, payouts, indexes)
 
     def exit(self, account: int, token: int, units: int, proof: bytes) -> StateCall:
-        """In withdrawal mode, pay a balance to its owner."""
-        return self._states.call("exit", self.number, _place(account, token), units, _points(proof))
+        """In withdrawal mode, pay a balance to its owner.
+
+        `proof` is the final ledger's `exit_path`, or for contracts of version 1 a compressed proof.
+        """
+        given = _points(proof) if self.chain.deployment.needs_exit_key else _levels(proof)
+        return self._states.call("exit", self.number, _place(account, token), units, given)
 
     def refund(self, index: int) -> StateCall:
         """In withdrawal mode, pay back a deposit that is in no final block."""
@@ -349,6 +354,11 @@ def _place(account: int, token: int) -> int:
 
 def _points(proof: bytes) -> list[int]:
     return words_of(groth16.expand(proof))
+
+
+def _levels(path: bytes) -> list[list[int]]:
+    words = words_of(path)
+    return [words[at : at + _SIBLINGS] for at in range(0, len(words), _SIBLINGS)]
 
 
 def _parts(signature: bytes) -> tuple[int, bytes, bytes]:

@@ -5,6 +5,7 @@ from typing import Final
 
 import structlog
 
+from outcry.features.states.settlement.deadlines import step_to_revert
 from outcry.features.states.settlement.state import StateContract
 from outcry.features.states.types.blocks import CLAIM_PAYOUTS_MAX, StateBlock
 from outcry.settlement.faults import TransactionReverted
@@ -27,10 +28,15 @@ class StateUpkeep:
             self._chain.send(self._state.prove(number, block, proofs))
 
     def revert_overdue(self, number: int, now_s: int) -> None:
-        """Revert the first pending block if it is overdue, and collect the share of its bond."""
-        if now_s > self._state.block(number).deadline_s:
-            self._chain.send(self._state.revert_blocks())
-            self._chain.send(self._chain.pay_owed(self._chain.sender.address))
+        """If the first pending block is overdue, announce that. After the grace period revert it,
+        and collect the share of its bond."""
+        if now_s <= (deadline_s := self._state.block(number).deadline_s):
+            return
+        step = step_to_revert(self._state, deadline_s)
+        if now_s >= step.from_s:
+            self._chain.send(step.call)
+            if not step.is_announcement:
+                self._chain.send(self._chain.pay_owed(self._chain.sender.address))
 
     def claim(self, number: int, payouts: Sequence[int]) -> None:
         """Pay the payouts of a final block, except those that fail or take too much gas."""

@@ -21,7 +21,11 @@ PIECES_MAX: Final = 16  # of a block; the contract takes no more, as of the next
 EXTRAS_MAX: Final = 128
 RUNS_MAX: Final = 32
 AGE_S_MAX: Final = 3_600  # the contract takes no block of this age
-PROVING_S: Final = 3_600  # after its commit; then anybody can revert an unproved block
+PROVING_S: Final = 3_600  # after its commit; then an unproved block is overdue
+GRACE_S_MAX: Final = 86_400  # after an announcement; also the default. A proof gets `PROVING_S`
+GRACE_BLOCKS: Final = 150  # of the chain, that a grace period also lasts by default
+GRACE_BLOCKS_MAX: Final = 7_200  # the contracts refuse more
+PATH_GAS: Final = 1_250_000  # that an exit with a Merkle path takes beyond one with a proof
 # The contracts allow more than the next three, but then a transaction's gas may not suffice.
 RUN_WORDS_MAX: Final = 2 * PIECES_MAX * LARGE_PIECE  # in all runs of a block, which can overlap
 SHARED_PIECES_MAX: Final = 3  # of each of two blocks that share orders

@@ -13,7 +13,7 @@ import msgspec
 
 from outcry.features.states.types.slots import WORD, Slot, Target
 from outcry.features.states.types.tree import SparseTree, TreeLevels
-from outcry.primitives.bn254.field import ORDER
+from outcry.primitives.bn254.field import ORDER, to_word
 from outcry.primitives.bn254.poseidon import poseidon
 from outcry.primitives.notes.tree import CHILDREN, Siblings
 
@@ -172,6 +172,13 @@ class StateLedger:
     def account(self, number: int) -> LedgerAccount:
         """An account for reading; an empty one if no slot has named it."""
         return self.accounts.get(number) or LedgerAccount()
+
+    def exit_path(self, number: int, token: int) -> bytes:
+        """The words of a balance's Merkle path. The account's other fields are one level of it."""
+        account = self.account(number)
+        fields = account.key, account.fence, account.history.root
+        levels = [*account.balances.path(token), fields, *self.tree.path(number)]
+        return b"".join(to_word(sibling) for level in levels for sibling in level)
 
     def apply(self, slot: Slot, extra: int = 0) -> None:
         """Change an account by a slot and its second word."""

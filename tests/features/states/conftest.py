@@ -1,4 +1,4 @@
-"""The fixture `world`: a copy of one deployment for each test."""
+"""The fixture `world`: a copy of one deployment for each test. It can be given version 1."""
 
 import pytest
 
@@ -10,7 +10,14 @@ def world_template(tmp_path_factory):
     return Template.deployed(tmp_path_factory.mktemp("states"))
 
 
+@pytest.fixture(scope="session")
+def first_template(tmp_path_factory):
+    return Template.deployed(tmp_path_factory.mktemp("states"), version=1)
+
+
 @pytest.fixture
-def world(world_template, tmp_path):
-    with world_template.copy(tmp_path / "world") as world:
+def world(request, world_template, tmp_path):
+    is_first = getattr(request, "param", None) == 1
+    template = request.getfixturevalue("first_template") if is_first else world_template
+    with template.copy(tmp_path / "world") as world:
         yield world

@@ -17,14 +17,15 @@ from pathlib import Path
 from typing import NamedTuple
 
 from outcry.features.states.lib.keys import DEVELOPMENT_TRAPDOOR, load_key, statement_of
-from outcry.features.states.lib.statements import ExitClaim
 from outcry.features.states.settlement.chain import StatesChain, StateTerms
 from outcry.features.states.settlement.connection import COIN, EvmConnection, StateCall
 from outcry.features.states.settlement.deployment import (
+    FACTORY,
     StatesDeployment,
     StatesPlan,
     creation_code,
     deploy_states,
+    factory_creation,
 )
 from outcry.features.states.settlement.follower import StateFollower
 from outcry.features.states.settlement.state import StateContract
@@ -212,14 +213,13 @@ class World:
         payouts = self.history().blocks[number - 1].payouts
         return self.send(self.state.claim(number, payouts, self.state.unpaid(number, payouts)))
 
-    def exit(self, account, token, *, is_real=False):
+    def exit(self, account, token):
         ledger = self.history().ledger
-        claim = ExitClaim.of(ledger, account, token)
-        proof = proof_of(self.keys.exit, claim, ledger, is_real=is_real)
-        return self.send(self.state.exit(account, token, claim.units, proof))
+        units, path = ledger.account(account).balances[token], ledger.exit_path(account, token)
+        return self.send(self.state.exit(account, token, units, path))
 
 
-def deployed_world(url, folder, keys=None) -> World:
+def deployed_world(url, folder, keys=None, version=2, grace=()) -> World:
     """A new world on any development chain."""
     with EvmConnection([url], _secret(0)) as chain:
         usd, xom = (
@@ -227,7 +227,8 @@ def deployed_world(url, folder, keys=None) -> World:
             for name, decimals in (("USD", 6), ("XOM", 18))
         )
         keys = keys or development_state_keys(1, 2)
-        plan = StatesPlan(keys, xom, STATE_FEE, TOKEN_FEE, SEAT_STAKE, BOND, FEE_MAX)
+        plan = StatesPlan(keys, xom, STATE_FEE, TOKEN_FEE, SEAT_STAKE, BOND, FEE_MAX, *grace)
+        chain.send(factory_creation(version), folder / f"{FACTORY}.json")
         world = World(url, deploy_states(chain, plan, folder), (usd, xom, COIN))
     for party in world.parties:
         world.mint(party.address, USD)
@@ -247,8 +248,11 @@ class Template(NamedTuple):
     tokens: tuple[bytes, ...]
 
     @classmethod
-    def deployed(cls, folder, keys=None):
-        with local_chain(folder) as url, deployed_world(url, folder / "sent", keys) as world:
+    def deployed(cls, folder, keys=None, **options):
+        with (
+            local_chain(folder) as url,
+            deployed_world(url, folder / "sent", keys, **options) as world,
+        ):
             return cls(folder, world.deployment, world.tokens)
 
     @contextmanager

@@ -41,7 +41,7 @@ def size(
     block_seconds: Annotated[
         int, typer.Option(min=1, max=600, help="The time after which a block is cut.")
     ] = BLOCK_S_DEFAULT,
-    validators: Annotated[int, typer.Option(min=1, max=32, help="Their number.")] = 5,
+    validators: Annotated[int, typer.Option(min=1, max=64, help="Their number.")] = 5,
     as_json: JsonOption = False,
 ) -> None:
     """Estimate the cores, memory, gas and bond that a volume of proven trades needs.

@@ -6,6 +6,7 @@ from threading import Lock
 from typing import Final
 
 from outcry.features.proven.service.duties.views import HeadView, StateOutline, UnprovedCommit
+from outcry.features.states.settlement.deadlines import step_to_revert
 from outcry.features.states.settlement.quorum import QuorumContract
 from outcry.features.states.settlement.upkeep import StateUpkeep
 from outcry.features.states.types.blocks import StateBlock
@@ -76,4 +77,8 @@ class ValidatorCalls(StateUpkeep):
         roots = state.final_root(at), *(one.root for one in pending.values())
         outline = StateOutline(standing.entries, standing.is_closed, final, roots, tuple(unproved))
         has_bond = state.bond(self.address) >= standing.terms.bond
-        return HeadView(at.time_s, outline, unproved, self._quorum.commits(at), has_bond)
+        head = HeadView(at.time_s, outline, unproved, self._quorum.commits(at), has_bond)
+        if (first := unproved.get(final + 1)) and at.time_s > first.deadline_s:
+            step = step_to_revert(state, first.deadline_s, at)
+            return head._replace(grace_end_s=None if step.is_announcement else step.from_s)
+        return head

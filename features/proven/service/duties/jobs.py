@@ -42,8 +42,15 @@ class ProveJob:
 
 
 @dataclass(frozen=True)
+class AnnounceJob:
+    """Begin the grace period of an overdue block."""
+
+    number: int
+
+
+@dataclass(frozen=True)
 class RevertJob:
-    """Revert an overdue block."""
+    """Revert a block whose grace period is over."""
 
     number: int
 
@@ -60,7 +67,7 @@ class CloseJob:
     """Close the state, because the vault has stopped."""
 
 
-ChainJob = CheckJob | CommitJob | ProveJob | RevertJob | PayJob | CloseJob
+ChainJob = CheckJob | CommitJob | ProveJob | AnnounceJob | RevertJob | PayJob | CloseJob
 
 
 def next_commit(head: HeadView, built: Sequence[BuiltHeader]) -> CommitJob | None:
@@ -109,7 +116,10 @@ def upkeep_jobs(head: HeadView, confirmed: ConfirmedView) -> Iterator[ChainJob]:
     """The jobs of every validator."""
     first = head.outline.final + 1
     if first in head.unproved and head.time_s > head.unproved[first].deadline_s:
-        yield RevertJob(first)
+        if head.grace_end_s is None:
+            yield AnnounceJob(first)
+        elif head.time_s >= head.grace_end_s:
+            yield RevertJob(first)
     yield from map(PayJob, confirmed.paying)
 
 

@@ -88,11 +88,12 @@ class JobRunner:
                     await self._commit(job)
                 case jobs.ProveJob():
                     await self._prove(job, chain_time_s)
-                case jobs.RevertJob(number):
+                case jobs.AnnounceJob(number) | jobs.RevertJob(number):
                     await trio.sleep(self.turn_s)  # after an outage, a late proof goes first
                     await self._wait_turn(self.senders(), number)
-                    revert = partial(self._calls.revert_overdue, number, chain_time_s)
-                    await self._repeat(partial(self._send, "revert", number, revert))
+                    call = "revert" if isinstance(job, jobs.RevertJob) else "announce"
+                    step = partial(self._calls.revert_overdue, number, chain_time_s)
+                    await self._repeat(partial(self._send, call, number, step))
                 case jobs.PayJob(number):
                     await self._wait_turn(self.senders(), number)
                     await self._retry(partial(self._claim, number))

@@ -60,7 +60,7 @@ class StateOutline(NamedTuple):
 
 
 class UnprovedCommit(NamedTuple):
-    """A block whose `committer` loses its bond after `deadline_s`."""
+    """A block whose `committer` risks its bond after `deadline_s`."""
 
     root: int
     committer: bytes
@@ -68,13 +68,17 @@ class UnprovedCommit(NamedTuple):
 
 
 class HeadView(NamedTuple):
-    """The state in the chain's newest block, which may be undone. `unproved` is by number."""
+    """The state in the chain's newest block, which may be undone. `unproved` is by number.
+
+    An overdue block can be reverted from `grace_end_s` on, which is None until it is announced.
+    """
 
     time_s: int
     outline: StateOutline
     unproved: dict[int, UnprovedCommit]
     commits: bytes
     has_bond: bool
+    grace_end_s: int | None = 0
 
     def proving_left_s(self, now_s: int) -> int:
         """The time until the first deadline, or that which a new commit would have."""

@@ -70,7 +70,7 @@ class StateMirror:
             state, setup.cache, setup.confirmations, setup.snapshot, reads_all=True
         )
         self._builder = ProvenBuilder(state.domain, setup.deployment.plan.keys)
-        self._exit_key = setup.deployment.plan.keys.exit
+        self._deployment = setup.deployment
         self._drafts: dict[int, BlockDraft] = {}
         self._payouts: dict[int, list[int]] = {}
 
@@ -126,9 +126,12 @@ class StateMirror:
         return last_payments(self._follower.sync(), fees)
 
     def exit_proof(self, account: int, token: int) -> bytes:
-        """The proof of a final balance. Errors: those of `load_key`."""
+        """The Merkle path or the proof of a final balance. Errors: those of `load_key`."""
         ledger = self._follower.history.ledger
-        return _prover(self._exit_key).prove(EXIT, ExitClaim.of(ledger, account, token), ledger)
+        if not self._deployment.needs_exit_key:
+            return ledger.exit_path(account, token)
+        prover = _prover(self._deployment.plan.keys.exit)
+        return prover.prove(EXIT, ExitClaim.of(ledger, account, token), ledger)
 
 
 @cache

@@ -16,6 +16,7 @@ from outcry.features.proven.service.duties.sending import gas_accounts
 from outcry.features.proven.service.settings import ProvenSection
 from outcry.features.proven.types.reports import ProvenConditionReport
 from outcry.features.proven.types.terms import ProvenLocation
+from outcry.features.states.settlement.deadlines import step_to_close, step_to_revert
 from outcry.features.states.settlement.quorum import closing_after_stop
 from outcry.features.states.settlement.state import StateContract
 from outcry.features.states.settlement.upkeep import StateUpkeep
@@ -40,10 +41,13 @@ def closing_step(state: StateContract) -> Callable[[], object] | None:
             return partial(chain.send, call)
         if (waiting := state.block(final, at).consumed) == standing.entries:
             return partial(chain.send, state.open(_NO_KEY))
-        if at.time_s > Slot.of(state.entry(waiting)).number:
-            return partial(chain.send, state.close_overdue(waiting))
-    if state.last(at) > final and at.time_s > state.block(final + 1, at).deadline_s:
-        return partial(StateUpkeep(state).revert_overdue, final + 1, at.time_s)
+        step = step_to_close(state, waiting, Slot.of(state.entry(waiting)).number, at)
+        if at.time_s >= step.from_s:
+            return partial(chain.send, step.call)
+    if state.last(at) > final:
+        step = step_to_revert(state, state.block(final + 1, at).deadline_s, at)
+        if at.time_s >= step.from_s:
+            return partial(StateUpkeep(state).revert_overdue, final + 1, at.time_s)
     return None
 
 

@@ -19,7 +19,9 @@ from outcry.features.proven.service.retirement.payments import LastPayment, shar
 from outcry.features.states.settlement.connection import StateCall
 from outcry.features.states.settlement.quorum import QuorumContract
 from outcry.features.states.settlement.state import StateContract
+from outcry.features.states.types.blocks import PATH_GAS
 from outcry.node.node import Node
+from outcry.primitives.evm.gas import gas_limit
 from outcry.primitives.runtime.threads import in_thread
 from outcry.settlement.faults import TransactionReverted
 
@@ -48,6 +50,8 @@ class ExitSender:
     def send(self, state: StateContract, payment: LastPayment, call: StateCall) -> None:
         """Send a payment's call, unless it fails or takes too much gas. Errors: `ChainFault`."""
         is_sent, gas_max = False, EXIT_GAS_MAX if payment.entry is None else REFUND_GAS_MAX
+        if payment.entry is None and not state.chain.deployment.needs_exit_key:
+            gas_max += gas_limit(PATH_GAS)
         try:
             if (gas := state.chain.gas_of(call)) > gas_max:
                 raise TransactionReverted(f"it takes {gas} gas")
@@ -75,7 +79,8 @@ class EarlierExits:
         await self._check_gas()
         async with open_quorum(node, location) as quorum:
             quorum.chain.share_sender(node.anchor.chain.sender)
-            await ValidatorProvers(node.config, quorum.chain.plan.keys, self._health).exit_key()
+            if quorum.chain.deployment.needs_exit_key:
+                await ValidatorProvers(node.config, quorum.chain.plan.keys, self._health).exit_key()
             async with open_worker(mirror_setup(node, quorum, location)) as worker:
                 await self._pay_all(quorum, worker)
 

@@ -7,11 +7,13 @@
 """
 
 import assets
+import grace
 import layout
 import slots
 
+initializes: grace
 initializes: slots
-exports: (slots.STATES, slots.author_nonces)
+exports: (grace.__interface__, slots.STATES, slots.author_nonces)
 
 interface Operators:
     def admits(
@@ -65,7 +67,15 @@ owed: public(HashMap[address, uint256])  # shares of lost bonds
 
 
 @deploy
-def __init__(states: slots.States, verifier: Verifier, stake_token: address, empty_root: uint256):
+def __init__(
+    states: slots.States,
+    verifier: Verifier,
+    stake_token: address,
+    empty_root: uint256,
+    grace_s: uint256,
+    grace_blocks: uint256,
+):
+    grace.__init__(min(grace_s, PROVING_S), grace_blocks)  # a longer one would need higher bonds
     slots.__init__(states)
     VERIFIER = verifier
     STAKE_TOKEN = stake_token
@@ -137,16 +147,27 @@ def share(
 
 @external
 @nonreentrant
+def announce(state: uint256):
+    """
+    @notice Begin the grace period, because the first block that is not final is overdue.
+    """
+    packed: uint256 = self.blocks[state][self._first_pending(state)].packed
+    grace.announce(state, packed >> DEADLINE_AT & layout.TIME)
+
+
+@external
+@nonreentrant
 def revert_blocks(state: uint256):
     """
-    @notice Drop all blocks that are not final, because the first of them is overdue. Its operator
+    @notice After the grace period, drop all blocks that are not final. The operator of the first
         loses the bond: a tenth is `owed` to the caller, and the rest is to be burnt.
     @dev It transfers nothing, so that the stake token cannot hold up exits.
     """
-    number: uint256 = self.final[state] + 1
-    assert number <= self.last[state], "nothing to revert"
+    number: uint256 = self._first_pending(state)
     packed: uint256 = self.blocks[state][number].packed
-    assert block.timestamp > packed >> DEADLINE_AT & layout.TIME, "block not overdue"
+    deadline: uint256 = packed >> DEADLINE_AT & layout.TIME
+    assert block.timestamp > deadline, "block not overdue"
+    grace.check_over(state, deadline)
     operator: address = convert(packed >> OPERATOR_AT, address)
     bond: uint256 = self.bonds[state][operator]
     self.bonds[state][operator] = 0
@@ -154,6 +175,14 @@ def revert_blocks(state: uint256):
     self.owed[assets.BURNT] += bond - bond // 10
     self.last[state] = number - 1
     log Reverted(state=state, number=number, operator=operator)
+
+
+@internal
+@view
+def _first_pending(state: uint256) -> uint256:
+    number: uint256 = self.final[state] + 1
+    assert number <= self.last[state], "nothing to revert"
+    return number
 
 
 @internal

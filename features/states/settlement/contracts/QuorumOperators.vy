@@ -10,6 +10,7 @@
 from ethereum.ercs import IERC20
 
 import assets
+import bls
 import quorum
 
 struct Terms:
@@ -48,7 +49,8 @@ interface Vault:
 # It stands in place of a rollup block's number, and no vault ever counts that far.
 COMMIT_DOMAIN: constant(bytes32) = keccak256("outcry/states/commit/1")
 SIGNERS_HASH_AT: constant(uint256) = 5  # in `last_rollup`
-TABLE_BYTES_MAX: constant(uint256) = quorum.SIGNERS_MAX * quorum.SIGNER_BYTES
+SIGNERS_MAX: constant(uint256) = 64
+TABLE_BYTES_MAX: constant(uint256) = SIGNERS_MAX * quorum.SIGNER_BYTES
 NO_STATE: constant(uint256) = max_value(uint256)
 
 CREATED: public(immutable(uint256))
@@ -93,12 +95,13 @@ def admits(state: uint256, sender: address, hash: bytes32, credential: Bytes[1_0
     assert msg.sender == _BLOCKS, "caller is not the blocks"
     assert state == self.state, "not the quorum's state"
     assert not staticcall _VAULT.stopped(), "vault stopped"
-    signers: Bytes[TABLE_BYTES_MAX] = self.signers
-    assert keccak256(signers) == self._signers_hash(), "signers outdated"
     content: bytes32 = keccak256(abi_encode(state, self.commits, hash))
     absent: uint256 = extract32(credential, 0, output_type=uint256)
     signature: Bytes[256] = slice(credential, 32, 256)
-    quorum.check(convert(COMMIT_DOMAIN, uint256), content, signers, absent, signature)
+    digest: bytes32 = keccak256(
+        abi_encode(quorum.ROLLUP_DOMAIN, chain.id, self, COMMIT_DOMAIN, content)
+    )
+    assert bls.is_signed(digest, self._quorum_key(absent), signature), "bad signature"
     self.commits = content
     return True
 
@@ -114,7 +117,33 @@ def set_signers(signers: Bytes[TABLE_BYTES_MAX]):
 
 @internal
 @view
+def _quorum_key(absent: uint256) -> Bytes[128]:
+    """
+    @return The sum of the other signers' keys. `quorum.check` would take only 32 signers.
+    """
+    signers: Bytes[TABLE_BYTES_MAX] = self.signers
+    assert keccak256(signers) == self._signers_hash(), "signers outdated"
+    key: Bytes[128] = b""
+    signed: uint256 = 0
+    total: uint256 = 0
+    for i: uint256 in range(len(signers) // quorum.SIGNER_BYTES, bound=SIGNERS_MAX):
+        power: uint256 = extract32(signers, i * quorum.SIGNER_BYTES + 128, output_type=uint256)
+        total += power
+        if (absent >> i) & 1 == 0:
+            signed += power
+            one: Bytes[128] = slice(signers, i * quorum.SIGNER_BYTES, 128)
+            key = one if len(key) == 0 else bls.sum_of_keys(key, one)
+    assert 3 * signed > 2 * total, "too little power"
+    return key
+
+
+@internal
+@view
 def _signers_hash() -> bytes32:
+    """
+    @dev The rollup block need not be final. Whoever can forge it could sign commits before, and
+        waiting would leave the state to former validators for as long as an alarm lasts.
+    """
     return (staticcall _VAULT.last_rollup())[SIGNERS_HASH_AT]
 
 

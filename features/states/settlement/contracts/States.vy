@@ -11,21 +11,21 @@
 
 import assets
 import custody
+import grace
 import groth16
 import layout
 import signatures
 
 initializes: custody
-exports: custody.__interface__
+initializes: grace
+exports: (custody.__interface__, grace.__interface__)
 
 interface Blocks:
     def final_block(state: uint256) -> (uint256, uint256, bool): view
     def payouts(state: uint256, number: uint256) -> bytes32: view
 
-interface Verifier:
-    def holds(
-        number: uint256, claims: DynArray[uint256[3], 1], proofs: DynArray[uint256[8], 1]
-    ) -> bool: view
+interface Paths:
+    def root(leaf: uint256, position: uint256, path: uint256[3][LEVELS]) -> uint256: view
 
 struct Terms:
     owner: address
@@ -73,13 +73,16 @@ event Paid:
 INBOX_S: public(constant(uint256)) = 86_400  # for an entry, and one more for each before it
 FEE_LIMIT: constant(uint256) = 2 * 10**16  # or an owner could price out forced withdrawals
 PAYOUTS_MAX: constant(uint256) = 752 + 2 * 256  # one for each slot, two for each token
+LEVELS: constant(uint256) = 17  # four of balances, the account's fields, and twelve of accounts
+BALANCES_FIELD: constant(uint256) = 2  # after the key and the fence, before the history
 OPEN: constant(bytes32) = keccak256("Open(uint256 state,uint256 key,uint256 nonce,uint256 expires)")
 PULL: constant(bytes32) = keccak256(
     "Pull(uint256 state,address token,uint256 amount,uint256 head,uint256 terms,uint256 hash)"
 )
 
 BLOCKS: public(immutable(Blocks))
-VERIFIER: public(immutable(Verifier))
+VERIFIER: public(immutable(address))  # that of `BLOCKS`
+PATHS: public(immutable(Paths))
 BURNER: public(immutable(address))
 STAKE_TOKEN: public(immutable(address))
 STATE_FEE: public(immutable(uint256))
@@ -102,7 +105,7 @@ has_exited: public(HashMap[uint256, HashMap[uint256, bool]])  # by 256 * account
 @deploy
 def __init__(
     blocks: Blocks,
-    verifier: Verifier,
+    verifier: address,
     registry: custody.Registry,
     burner: address,
     stake_token: address,
@@ -110,12 +113,17 @@ def __init__(
     operators: address,
     bond: uint256,
     inbox_fee: uint256,
+    paths: Paths,
+    grace_s: uint256,
+    grace_blocks: uint256,
 ):
     """
     @param operators With `bond` and `inbox_fee`, those of the open state 0, which has no owner.
     """
     custody.__init__(registry)
+    grace.__init__(grace_s, grace_blocks)
     BLOCKS = blocks
+    PATHS = paths
     VERIFIER = verifier
     BURNER = burner
     STAKE_TOKEN = stake_token
@@ -189,15 +197,31 @@ def close(state: uint256):
 
 @external
 @nonreentrant
+def announce(state: uint256):
+    """
+    @notice Begin the grace period, because the first inbox entry that is not final is overdue.
+    """
+    grace.announce(state, self._deadline(state, (staticcall BLOCKS.final_block(state))[1]))
+
+
+@external
+@nonreentrant
 def close_overdue(state: uint256, index: uint256):
     """
-    @notice Close a state because an inbox entry is in no final block at its deadline.
+    @notice Close a state because an inbox entry is in no final block after its grace period.
     """
-    assert index < self.states[state].entries, "no such entry"
+    deadline: uint256 = self._deadline(state, index)
     assert index >= (staticcall BLOCKS.final_block(state))[1], "entry is final"
-    deadline: uint256 = self.entries[state][index] >> layout.NUMBER_AT & layout.TIME
     assert block.timestamp > deadline, "entry not overdue"
+    grace.check_over(state, deadline)
     self._close(state)
+
+
+@internal
+@view
+def _deadline(state: uint256, index: uint256) -> uint256:
+    assert index < self.states[state].entries, "no such entry"
+    return self.entries[state][index] >> layout.NUMBER_AT & layout.TIME
 
 
 @internal
@@ -416,13 +440,16 @@ def claim(
 
 @external
 @nonreentrant
-def exit(state: uint256, place: uint256, units: uint256, proof: uint256[8]):
+def exit(state: uint256, place: uint256, units: uint256, path: uint256[3][LEVELS]):
     """
     @notice In withdrawal mode, pay the balance at `place`: 256 times an account, plus a token.
     """
     root: uint256 = self._last_block(state)[0]
     assert not self.has_exited[state][place], "exited"
-    assert staticcall VERIFIER.holds(0, [[root, place, units]], [proof]), "wrong exit proof"
+    assert place >> 8 <= layout.ACCOUNT, "place outside the tree"
+    assert units <= layout.UNITS, "units above any balance"
+    position: uint256 = (place >> 8) << 10 | BALANCES_FIELD << 8 | place & layout.TOKEN
+    assert staticcall PATHS.root(units, position, path) == root, "wrong exit path"
     self.has_exited[state][place] = True
     self._pay(state, layout.credit(place >> 8, place & layout.TOKEN, units))
 

@@ -7,7 +7,7 @@
     the factory nor its deployer has any right in what it has created.
 """
 
-CONTRACTS: constant(uint256) = 7
+CONTRACTS: constant(uint256) = 8
 CREATION_BYTES_MAX: constant(uint256) = 49_152  # EIP-3860
 
 CREATED: public(immutable(uint256))  # its block

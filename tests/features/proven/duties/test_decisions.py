@@ -188,6 +188,13 @@ def test_a_block_is_reverted_only_after_its_deadline(world):
     assert due == [[], [jobs.RevertJob(1)]]
 
 
+def test_an_overdue_block_is_announced_and_then_left_alone_for_its_grace_period(world):
+    late = head(0, 9, time_s=PROVING_S + 1)
+    ends = None, late.time_s + 1, late.time_s
+    due = [[*jobs.upkeep_jobs(late._replace(grace_end_s=end), world.view())] for end in ends]
+    assert due == [[jobs.AnnounceJob(1)], [], [jobs.RevertJob(1)]]
+
+
 def test_the_head_is_reported_once_and_taken_back_after_a_reorganisation(world):
     def due(chain):
         rules, operator = world.exchange.context.the(ProvenHead), world.exchange.inbox.holders[0]

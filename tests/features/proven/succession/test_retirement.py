@@ -21,6 +21,7 @@ from outcry.features.states.types.slots import Slot, Source, Target
 from outcry.settlement.faults import TransactionReverted
 from tests.features.proven.duties.test_decisions import SENDERS, Duties, head
 
+DEPLOYMENT = SimpleNamespace(needs_exit_key=False)
 FEES = [5, 1_000]
 
 
@@ -102,7 +103,7 @@ def test_receivers_that_waste_gas_cost_a_bounded_number_of_transactions(gas, min
         raise TransactionReverted("the receiver refuses")
 
     sent, sender = [], exits.ExitSender()
-    chain = SimpleNamespace(gas_of=lambda _: gas, send=revert)
+    chain = SimpleNamespace(gas_of=lambda _: gas, send=revert, deployment=DEPLOYMENT)
     state = SimpleNamespace(chain=chain, number=1, has_exited=lambda *_: False)
     for payment in (LastPayment(account, 0, 50) for account in range(30)):
         if sender.is_due(state, payment):
@@ -113,7 +114,9 @@ def test_receivers_that_waste_gas_cost_a_bounded_number_of_transactions(gas, min
 
 def test_a_refund_may_take_less_gas_than_an_exit_because_deposits_are_cheap_to_repeat():
     sent = []
-    chain = SimpleNamespace(gas_of=lambda _: exits.EXIT_GAS_MAX, send=sent.append)
+    chain = SimpleNamespace(
+        gas_of=lambda _: exits.EXIT_GAS_MAX, send=sent.append, deployment=DEPLOYMENT
+    )
     state = SimpleNamespace(chain=chain, number=1, entry=lambda _: 1)
     for entry in 0, None:
         exits.ExitSender().send(state, LastPayment(1, 0, 50, entry), StateCall(None, b""))

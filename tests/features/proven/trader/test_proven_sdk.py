@@ -187,7 +187,7 @@ async def test_without_the_exits_key_nothing_is_moved(alice, monkeypatch):
     def missing(*_):
         raise ExitKeyMissing("no node has it")
 
-    monkeypatch.setattr(StateFolder, "exit_key", missing)
+    monkeypatch.setattr(StateFolder, "prepare_exit", missing)
     before = await alice.balances()
     with pytest.raises(ExitKeyMissing):
         await alice.proven.move("USD", 10)

@@ -37,8 +37,10 @@ def test_a_devnet_needs_no_options(world, outcry, monkeypatch):
     for wrong in ("-1", "nan", "1e-19", "x"):
         assert "not an amount" in state(f"deploy --bond={wrong}")
     assert "too large" in state("deploy --bond=1e999999999")
+    assert "too long" in state("deploy --grace-blocks 7201")
 
     deployed = state("deploy")
+    assert (deployed["version"], deployed["grace_seconds"]) == (2, 0)
     assert (deployed["state"], deployed["development_keys"]) == (1, True)
     assert state("deploy") == deployed
     assert state("check")["states"] == 2

@@ -111,11 +111,11 @@ def test_a_deployment_goes_on_after_a_kill_with_its_own_plan(world, tmp_path, mo
     with pytest.raises(PreparedUnusable):
         deploy_states(chain, replace(plan, token_fee=1), tmp_path)
     deploy_states(chain, plan, tmp_path)
-    assert chain.sender.next_nonce() == 8
+    assert chain.sender.next_nonce() == 9
 
 
 def test_other_contracts_and_other_wiring_are_refused(world, tmp_path, monkeypatch):
-    copy = world.send(StateCall(None, world.deployment.creations()[-1])).contract
+    copy = world.send(StateCall(None, world.deployment.creations()[-2])).contract
     with monkeypatch.context() as patch:
         patch.setattr(StateLedger, "root", 5)  # balances that nobody has deposited
         rigged = deploy_states(world.chain, world.deployment.plan, tmp_path).address()

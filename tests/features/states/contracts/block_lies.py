@@ -4,7 +4,7 @@ from outcry.features.states.types.blocks import AuthorizedSlot
 from outcry.features.states.types.slots import Slot, Source, Target
 from outcry.primitives.bn254.field import ORDER
 from tests.features.states.contracts.machines import ALICE, BOB, OPERATOR, Contract
-from tests.features.states.contracts.rig import BOND, FUNDS, A, B, C, credit
+from tests.features.states.contracts.rig import BOND, FUNDS, A, B, C, credit, without_grace
 from tests.features.states.contracts.switches import NO_GAIN, gained, lie
 from tests.features.states.world import ETH, HOUR, PADDING, USD
 
@@ -200,8 +200,9 @@ def a_reverted_block_is_proved(one):
 
 
 @lie("block not overdue")
-def a_block_is_reverted_a_second_early(rig, one):
-    one.commit()
+def a_block_is_reverted_a_second_early(rig):
+    rig = without_grace(rig)
+    rig.one.commit()
     rig.wait(HOUR)
     rig.blocks.revert_blocks(1)
 
@@ -211,7 +212,7 @@ def one_block_costs_two_bonds(rig, one):
     one.commit()
     one.revert()
     rig.blocks.post_bond(1)
-    one.revert()
+    rig.blocks.revert_blocks(1)
     assert rig.blocks.bonds(1, OPERATOR) == 0
 
 

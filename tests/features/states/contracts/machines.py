@@ -138,7 +138,7 @@ class Contract:
         return partial(self._call, function)
 
     def _call(self, function, *arguments, by=OPERATOR, value=0):
-        (declared,) = (item for item in self._artifact().abi if item.get("name") == function)
+        declared = next(item for item in self._artifact().abi if item.get("name") == function)
         call = self.encoded(function, *arguments)
         if declared["stateMutability"] != "view":
             self.evm.send(by, *call, value)

@@ -34,11 +34,12 @@ def former_validators_commit(rig):
     quorum.commit()
 
 
-@lie("admits: quorum.check", "too little power")
+@lie("too little power")
 def two_thirds_of_the_power_commit(rig):
     QuorumRig(rig, validators=Validators([2, 1, 1, 1, 1])).commit(absent=1)
 
 
+@lie("bad signature")
 @lie("admits: self.commits", "bad signature")
 def a_credential_is_used_twice(rig):
     quorum = QuorumRig(rig)

@@ -4,19 +4,25 @@ from functools import cache
 
 from msgspec.structs import astuple, replace
 
-from outcry.features.states.settlement.connection import COIN
-from outcry.features.states.settlement.quorum import credential
+from outcry.features.states.settlement.connection import COIN, StateCall
+from outcry.features.states.settlement.quorum import QuorumPlan, credential
 from outcry.features.states.types.commits import CommitStatement
 from outcry.primitives import bls
 from outcry.primitives.evm.anchors import data_hash, signers_hash, signers_table, word
 from outcry.primitives.evm.balances import balance_root
+from outcry.primitives.evm.guard import VoteKind, vote_digest
 from outcry.primitives.evm.pool_commitment import LaterToken, PoolCommitment, tokens_hash
+from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import artifacts
+from outcry.settlement.deploying.preparation import GuardPlan, vault_creation
+from outcry.settlement.deployment import TokenDeployment
 from outcry.settlement.pool import register_call
 from outcry.settlement.rollups import RollupStatement
+from tests.features.states import world as worlds
 from tests.features.states.contracts.machines import CHAIN_ID, OPERATOR, Contract
 from tests.features.states.contracts.rig import BOND, FEE_MAX, WALLET, RigState
 from tests.features.states.world import DAY, HOUR
+from tests.settlement.guard import bench
 
 PROVERS = b"\x77" * 20
 LATER = 5
@@ -41,6 +47,25 @@ class Validators:
         return bls.aggregate([key.sign(statement.digest()) for key in present])
 
 
+@cache
+def _stakers():
+    return bench.Validators([1])
+
+
+def _vault_creation(version, validators, tokens):
+    """What creates a vault, and the codes that complete it."""
+    guard = GuardPlan(_stakers().tree.root, {}, grace_s=0) if version == 3 else None
+    listed = [TokenDeployment("", checksum_address(one), 6, scale) for one, scale in tokens.items()]
+    creation = vault_creation(version, validators.hash, listed, [DAY, DAY, HOUR], guard=guard)
+    return creation, guard.codes() if guard else ()
+
+
+def quorum_plan(world, version=2):
+    """The plan for a new vault on a world's chain."""
+    creation, _ = _vault_creation(version, Validators(), {COIN: 1})
+    return QuorumPlan(world.send(StateCall(None, creation)).contract, PROVERS, worlds.BOND, 0)
+
+
 class QuorumRig:
     """The operators' `contract` and its `state`, in which `OPERATOR` has a bond.
 
@@ -50,9 +75,11 @@ class QuorumRig:
     def __init__(self, rig, vault="Vault", validators=None, tokens=None):
         self.rig, self.validators = rig, validators or Validators()
         tokens = tokens or {rig.usd.address: 1, COIN: 1}
-        pool = [bytes.fromhex(artifacts.load("Pool").bytecode[2:])] * (vault == "Vault")
-        founding = self.validators.hash, [*tokens], [*tokens.values()], DAY, DAY, HOUR, *pool
-        self.vault = Contract.deployed(rig.evm, artifacts.load(vault), *founding)
+        (version,) = (number for number, name in artifacts.VAULTS.items() if name == vault)
+        creation, codes = _vault_creation(version, self.validators, tokens)
+        self.vault = Contract(rig.evm, artifacts.load(vault), rig.evm.send(OPERATOR, b"", creation))
+        for code in codes:
+            self.vault.complete(code)
         plan = rig.states.address, self.vault.address, PROVERS, BOND, FEE_MAX
         self.contract = Contract.deployed(rig.evm, rig.load(artifacts.QUORUM), *plan)
         self.creation_gas = rig.evm.gas
@@ -80,7 +107,7 @@ class QuorumRig:
 
     def post_rollup(self, successors, **fields):
         statement, signed = self.rollup(successors, **fields)
-        self.vault.commit(*astuple(statement)[2:-2], ZERO, b"", successors.hash, *signed)
+        self.vault.commit(*astuple(statement)[2:9], ZERO, b"", successors.hash, *signed)
         return statement
 
     def admit(self, contract):
@@ -91,6 +118,17 @@ class QuorumRig:
         )
         self.post_rollup(self.validators, root=balance_root(ZERO, annex))
         self.rig.evm.send(OPERATOR, self.vault.address, register_call(annex, ZERO, later, 0))
+
+    def vote(self, kind):
+        """Have all stake raise the alarm for the third vault's first rollup block, or drop it."""
+        address = bytes.fromhex(self.vault.guard()[2:])
+        guard = Contract(self.rig.evm, artifacts.load("Guard"), address)
+        digest = vote_digest(kind, CHAIN_ID, self.vault.address, 1, self.vault.contents(1))
+        votes = _stakers().votes(kind, digest, [0])
+        if kind is VoteKind.ALARM:
+            guard.alarm(1, votes)
+        else:
+            guard.confirm(1, 7 * ZERO + Validators().hash, votes)
 
     def stop(self):
         self.rig.wait(DAY + 1)

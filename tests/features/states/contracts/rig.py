@@ -4,6 +4,7 @@ A call takes milliseconds here, and a tenth of a second in `tests.features.state
 come from the trapdoor, after the circuit has accepted.
 """
 
+from copy import deepcopy
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
@@ -17,11 +18,13 @@ from outcry.features.states.settlement.deployment import (
     CREATED,
     StatesDeployment,
     StatesPlan,
+    artifact_of,
     words_of,
 )
 from outcry.features.states.settlement.history import StateEntry
 from outcry.features.states.settlement.messages import OPEN, PULL, RUN, running_hash
 from outcry.features.states.types.blocks import (
+    GRACE_BLOCKS,
     LARGE_PIECE,
     AuthorizedSlot,
     StateBlock,
@@ -95,18 +98,21 @@ def relay(puppet, contract, function, *arguments):
 class Rig:
     """A deployment of the artifacts that `load` gives, with three tokens whose scale is 1."""
 
-    def __init__(self, evm, keys, load=artifacts.load):
+    def __init__(self, evm, keys, load=artifacts.load, version=2, grace=(DAY, GRACE_BLOCKS)):
         self.evm, self.keys, self.load, self.creation_gas = evm, keys, load, {}
         self.usd, self.xom = (self.new_token() for _ in range(2))
-        self.factory = Contract.deployed(evm, load("StatesFactory"))
-        plan = StatesPlan(keys, self.xom.address, STATE_FEE, TOKEN_FEE, SEAT_STAKE, BOND, 0)
-        deployment = StatesDeployment(CHAIN_ID, self.factory.address, 0, plan)
+        self.factory = Contract.deployed(evm, load(artifact_of("StatesFactory", version)))
+        plan = StatesPlan(keys, self.xom.address, STATE_FEE, TOKEN_FEE, SEAT_STAKE, BOND, 0, *grace)
+        deployment = StatesDeployment(CHAIN_ID, self.factory.address, 0, plan, version)
         with patch.object(artifacts, "load", load):
             for index, creation in enumerate(deployment.creations()):
                 self.creation_gas[CREATED[index]] = self.factory.create(index, creation)
-        self.all = [Contract(evm, load(name), deployment.address(name)) for name in CREATED]
+        self.all = [
+            Contract(evm, load(artifact_of(name, version)), deployment.address(name))
+            for name in CREATED
+        ]
         self.verifier, self.registry, self.burner, self.by_list, self.by_stake = self.all[:5]
-        self.blocks, self.states = self.all[5:]
+        self.blocks, self.states, self.paths = self.all[5:]
         for owner in wallets():
             self.usd.mint(owner, WALLET)
             self.xom.mint(owner, WALLET)
@@ -133,8 +139,9 @@ class Rig:
         self.blocks.post_bond(number)
         return RigState(self, number)
 
-    def wait(self, seconds):
+    def wait(self, seconds, blocks=0):
         self.evm.now += seconds
+        self.evm.height += blocks
 
     def wallet(self, address):
         """What an address has of USD, XOM and ETH."""
@@ -237,11 +244,14 @@ class RigState:
 
     def revert(self):
         self.rig.wait(HOUR + 1)
+        self.rig.blocks.announce(self.number, by=BOB)
+        self.rig.wait(HOUR, GRACE_BLOCKS)
         self.rig.blocks.revert_blocks(self.number, by=BOB)
 
     def exit_call(self, account=A, token=USD):
         claim = ExitClaim.of(self.ledger, account, token)
-        return self.number, *claim[1:], points(proof_of(self.rig.keys.exit, claim, self.ledger))
+        words = words_of(self.ledger.exit_path(account, token))
+        return self.number, *claim[1:], [words[at : at + 3] for at in range(0, len(words), 3)]
 
     def exit(self, *place):
         self.rig.states.exit(*self.exit_call(*place))
@@ -294,12 +304,19 @@ def full_sized_keys():
 
 @cache
 @seeded("funded_rig")
-def funded_rig(load=artifacts.load):
+def funded_rig(load=artifacts.load, **options):
     """A rig to be copied. In its states `one` and `two`, Alice has USD, Bob XOM and Carol ETH."""
-    rig = Rig(MemoryEvm(), development_state_keys(1, 2), load)
+    rig = Rig(MemoryEvm(), development_state_keys(1, 2), load, **options)
     rig.one, rig.two = rig.register(), rig.register()
     for state in rig.one, rig.two:
         for owner, token in (ALICE, USD), (BOB, XOM), (CAROL, ETH):
             state.open(owner, token)
         state.settle(*state.inbox())
     return rig
+
+
+def without_grace(rig):
+    """A funded rig with the same code and switch, whose deadlines have one step."""
+    twin = deepcopy(funded_rig(rig.load, grace=()))
+    twin.evm.switch = rig.evm.switch
+    return twin

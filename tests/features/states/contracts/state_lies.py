@@ -5,10 +5,19 @@ from unittest.mock import patch
 from outcry.features.states.settlement.connection import COIN
 from outcry.features.states.types.slots import Slot, Target
 from outcry.primitives.bn254.field import ORDER
-from tests.features.states.contracts.machines import ALICE, BOB, OPERATOR
-from tests.features.states.contracts.rig import FEE_MAX, FUNDS, A, B, RigBlock, credit
+from tests.features.states.contracts.machines import ALICE, BOB, OPERATOR, Refused
+from tests.features.states.contracts.rig import (
+    FEE_MAX,
+    FUNDS,
+    A,
+    B,
+    RigBlock,
+    credit,
+    points,
+    without_grace,
+)
 from tests.features.states.contracts.switches import NO_GAIN, gained, lie
-from tests.features.states.world import DAY, ETH, USD
+from tests.features.states.world import DAY, ETH, USD, forged_proof
 
 NOT_STATES, NOT_ACCOUNTS = "not the state's owner", "not the account's owner"
 NEXT_ENTRY, NEXT_TOKEN = 6, 3
@@ -62,17 +71,20 @@ def a_token_is_listed_twice(rig):
 
 @lie("no such entry")
 def an_entry_that_nobody_made_is_overdue(rig):
+    rig = without_grace(rig)
     rig.states.close_overdue(1, NEXT_ENTRY)
 
 
 @lie("entry is final")
 def a_served_entry_is_overdue(rig):
+    rig = without_grace(rig)
     rig.wait(2 * DAY)
     rig.states.close_overdue(1, NEXT_ENTRY - 1)
 
 
 @lie("entry not overdue")
 def an_entry_is_overdue_a_second_early(rig):
+    rig = without_grace(rig)
     rig.states.rekey(1, A, 0, by=ALICE)
     rig.wait(DAY)
     rig.states.close_overdue(1, NEXT_ENTRY)
@@ -278,16 +290,37 @@ def a_balance_leaves_twice(rig, one):
     one.exit()
 
 
-@lie("wrong exit proof")
+@lie("wrong exit path")
 def a_balance_leaves_to_another_account(rig, one):
     rig.states.close(1)
     rig.states.exit(1, B << 8, *one.exit_call()[2:])
 
 
+@lie("place outside the tree")
+def a_balance_leaves_again_from_a_place_with_more_bits(rig, one):
+    rig.states.deposit(1, B, BOB, USD, FUNDS)
+    rig.states.close(1)
+    one.exit()
+    _, place, units, path = one.exit_call()
+    rig.states.exit(1, place + 2**64, units, path)
+    assert rig.states.held(1, USD) == 0
+
+
+@lie("units above any balance")
+def a_path_holds_for_units_that_are_larger_by_the_fields_order(rig, one):
+    rig.states.close(1)
+    _, place, _, path = one.exit_call(A, ETH)
+    try:
+        rig.states.exit(1, place, ORDER, path)
+    except Refused as refusal:
+        if str(refusal) != "more than the state holds":  # a richer state would pay
+            raise
+
+
 @lie("no scalar")
-def a_proof_holds_for_a_second_place(rig, one):
-    _, place, units, proof = one.exit_call()
-    assert rig.verifier.holds(0, [[one.ledger.root, place + ORDER, units]], [proof])
+def a_proof_holds_for_a_second_claim(rig):
+    proof = points(forged_proof(rig.keys.small, [1, 2, 3]))
+    assert rig.verifier.holds(1, [[1, 2 + ORDER, 3]], [proof])
 
 
 @lie("deposit is final")

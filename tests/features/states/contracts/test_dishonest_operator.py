@@ -4,7 +4,6 @@ from unittest.mock import patch
 
 import pytest
 
-from outcry.features.states.lib.statements import ExitClaim
 from outcry.features.states.settlement.chain import StatesChain
 from outcry.features.states.settlement.follower import StateFollower
 from outcry.features.states.settlement.state import StateContract
@@ -14,7 +13,7 @@ from outcry.privacy.circuit import Statement
 from outcry.privacy.circuit.witness import solve
 from outcry.settlement.faults import TransactionReverted
 from tests.features.states.contracts.rig import BURNT, credit
-from tests.features.states.world import BOND, DAY, ETH, FUNDS, HOUR, USD, XOM, Template, proof_of
+from tests.features.states.world import BOND, DAY, ETH, FUNDS, HOUR, USD, XOM, Template
 from tests.sizes import sized
 
 pytestmark = [pytest.mark.long, pytest.mark.xdist_group("state-contracts")]
@@ -109,9 +108,8 @@ def leave(url, address, secret):
             chain.send(state.refund(index))
         for number, account in history.ledger.accounts.items():
             for token, units in account.balances.leaves.items():
-                claim = ExitClaim.of(history.ledger, number, token)
-                proof = proof_of(chain.plan.keys.exit, claim, history.ledger, is_real=True)
-                chain.send(state.exit(number, token, units, proof))
+                path = history.ledger.exit_path(number, token)
+                chain.send(state.exit(number, token, units, path))
         for receiver in chain.sender.address, BURNT:
             chain.send(chain.pay_owed(receiver))
 

@@ -4,7 +4,13 @@ from copy import deepcopy
 
 import pytest
 
-from tests.features.states.contracts import block_lies, quorum_lies, registry_lies, state_lies  # noqa: F401
+from tests.features.states.contracts import (  # noqa: F401
+    block_lies,
+    grace_lies,
+    quorum_lies,
+    registry_lies,
+    state_lies,
+)
 from tests.features.states.contracts.machines import Refused
 from tests.features.states.contracts.rig import funded_rig
 from tests.features.states.contracts.switches import LIES, switched_artifact, switched_sources

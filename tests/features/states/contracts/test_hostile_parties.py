@@ -4,7 +4,7 @@ from unittest.mock import patch
 
 import pytest
 
-from outcry.features.states.types.blocks import AuthorizedSlot
+from outcry.features.states.types.blocks import GRACE_BLOCKS, AuthorizedSlot
 from outcry.primitives.bn254.field import ORDER
 from outcry.privacy.circuit import Untrue
 from tests.features.states.contracts.machines import ALICE, BOB, OPERATOR, Refused
@@ -36,10 +36,12 @@ def test_a_proof_holds_in_no_other_state_with_the_same_root(rig, one):
         twin.prove(built.proofs())
 
 
-def test_a_commit_at_an_entrys_deadline_delays_exits_by_an_hour_at_most(rig, one):
+def test_a_commit_at_the_end_of_an_entrys_grace_period_delays_exits_by_two_hours(rig, one):
     rig.states.force_withdrawal(1, A, USD, by=ALICE)
     call = one.exit_call()
     rig.wait(DAY + 1)
+    rig.states.announce(1)
+    rig.wait(DAY, GRACE_BLOCKS)
     one.commit(*one.inbox())
     rig.states.close_overdue(1, 6, by=ALICE)
     one.revert()

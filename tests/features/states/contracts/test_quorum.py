@@ -9,8 +9,9 @@ from outcry.features.states.types.slots import Slot, account_key
 from outcry.primitives import bls
 from outcry.primitives.evm.anchors import entry_accumulator, keccak, rollup_digest, word
 from outcry.primitives.evm.gas import EXECUTION_GAS_MAX
+from outcry.primitives.evm.guard import VoteKind
 from outcry.settlement.artifacts import FIRST_VAULT
-from outcry.settlement.deploying.preparation import SIGNERS_MAX
+from outcry.settlement.deploying.preparation import GUARDED_SIGNERS_MAX, SIGNERS_MAX
 from tests.features.states.contracts.machines import (
     ALICE,
     BOB,
@@ -28,11 +29,12 @@ from tests.features.states.contracts.rig import (
     full_sized_keys,
     trading_key,
 )
-from tests.features.states.world import HOUR, USD
+from tests.features.states.world import DAY, HOUR, USD
 from tests.settlement.forks.ethereumjs import CALL_GAS, ethereumjs, forks
 
 pytestmark = [pytest.mark.long, pytest.mark.xdist_group("state-contracts")]
 both_vaults = pytest.mark.parametrize("vault", [FIRST_VAULT, "Vault"])
+all_vaults = pytest.mark.parametrize("vault", [FIRST_VAULT, "Vault", "Vault3"])
 
 
 def refused(reason):
@@ -54,7 +56,7 @@ def forwards(quorum, token, units):
     return quorum.vault.head()[1] == entry_accumulator(before, index, 0, PROVERS, token, units)
 
 
-@both_vaults
+@all_vaults
 def test_a_quorum_commits_and_the_fees_reach_the_provers(rig, vault):
     quorum = QuorumRig(rig, vault, tokens={rig.usd.address: 1, COIN: 30})
     open_account(quorum)
@@ -90,6 +92,48 @@ def test_after_a_dispute_nobody_commits_and_traders_leave_at_once(rig, vault):
     quorum.contract.close(by=BOB)
     quorum.state.exit()
     assert rig.usd.balanceOf(ALICE) == wallet
+
+
+def test_it_takes_43_of_the_third_vaults_64_signers(rig):
+    quorum = QuorumRig(rig, "Vault3", Validators([1] * GUARDED_SIGNERS_MAX))
+    with refused("too little power"):
+        quorum.commit(absent=(1 << 22) - 1 << 42)
+    assert quorum.commit(absent=(1 << 21) - 1).place == (quorum.state.number, 1)
+
+
+def test_the_signers_of_a_forged_rollup_block_take_nothing_and_end_with_it(rig):
+    quorum, wallet = QuorumRig(rig, "Vault3"), rig.usd.balanceOf(ALICE)
+    open_account(quorum)
+    state, thieves, leaving = quorum.state, Validators(first=9), quorum.state.exit_call()
+    quorum.post_rollup(thieves)
+    quorum.contract.set_signers(thieves.table)
+    quorum.validators = thieves
+    theft = quorum.commit(state.build(state.fill(state.order(), FUNDS, 0)))
+    with refused("block not final"):
+        theft.claim()
+    quorum.vote(VoteKind.CONFIRMATION)
+    with refused("vault stopped"):
+        quorum.commit()
+    quorum.contract.close(by=BOB)
+    state.revert()
+    rig.states.exit(*leaving)
+    assert (rig.usd.balanceOf(ALICE), rig.blocks.bonds(state.number, OPERATOR)) == (wallet, 0)
+
+
+def test_an_alarm_holds_up_no_commit_and_a_forged_token_is_never_listed(rig):
+    quorum = QuorumRig(rig, "Vault3")
+    quorum.admit(rig.xom.address)
+    quorum.vote(VoteKind.ALARM)
+    rig.wait(DAY)
+    quorum.commit().prove()
+    with refused("vault not stopped"):
+        quorum.contract.close()
+    with refused("not final yet"):
+        quorum.contract.list_token(LATER)
+    quorum.vote(VoteKind.CONFIRMATION)
+    rig.wait(7 * DAY)
+    with refused("disputed"):
+        quorum.contract.list_token(LATER)
 
 
 def test_a_signature_holds_for_one_chain_contract_state_past_and_block(rig):
@@ -137,7 +181,7 @@ def test_the_deployer_has_no_power_over_the_state(rig):
     assert rig.states.states(number)[1] == FEE_MAX
 
 
-@both_vaults
+@all_vaults
 def test_only_the_vaults_tokens_are_listed_and_only_in_its_units(rig, vault):
     contract = QuorumRig(rig, vault, tokens={rig.usd.address: 10}).contract
     with refused("token not registered"):
@@ -170,7 +214,7 @@ def test_inbox_fees_go_to_the_burner_if_the_vault_lacks_the_coin(rig):
 
 def gas_of(rig, validators):
     """The gas that a quorum adds to a commit, and that of storing signers and new powers."""
-    quorum, size = QuorumRig(rig, FIRST_VAULT, Validators([1] * validators)), rig.keys.small.size
+    quorum, size = QuorumRig(rig, "Vault3", Validators([1] * validators)), rig.keys.small.size
     plain = rig.register(tokens=())
     for _ in range(2):  # the first pays for counters
         listed = plain.made_up([Slot()] * size, size).commit().prove()
@@ -185,7 +229,7 @@ def gas_of(rig, validators):
     }
 
 
-@pytest.mark.parametrize("validators", [5, SIGNERS_MAX])
+@pytest.mark.parametrize("validators", [5, SIGNERS_MAX, GUARDED_SIGNERS_MAX])
 def test_a_quorum_adds_the_gas_that_sizing_expects(rig, validators):
     print(gas := gas_of(rig, validators))
     assert gas["commit"] == pytest.approx(quorum_gas(validators), rel=0.01)
@@ -197,4 +241,4 @@ def test_the_calls_of_the_largest_set_fit_a_transaction(rules, monkeypatch):
     monkeypatch.setattr("outcry.settlement.endpoints.ANSWER_TIMEOUT_S", 300)  # EthereumJS is slow
     gas_max = EXECUTION_GAS_MAX if rules == "osaka" else CALL_GAS
     with ethereumjs(rules) as url, RemoteEvm(url, gas_max) as evm:
-        print(rules, gas_of(Rig(evm, full_sized_keys()), SIGNERS_MAX))
+        print(rules, gas_of(Rig(evm, full_sized_keys()), GUARDED_SIGNERS_MAX))

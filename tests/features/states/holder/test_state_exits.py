@@ -184,6 +184,7 @@ def test_a_payment_that_the_wallet_cannot_afford_holds_up_no_other(world, alice,
     assert world.units(world.alice.address, USD) == FUNDS + WHOLE
 
 
+@pytest.mark.parametrize("world", [1], indirect=True)
 def test_a_refund_needs_no_proving_key(world, alice, tmp_path):
     world.open(world.alice, USD, 2 * WHOLE)
     world.settle(world.inbox())

@@ -1,0 +1,62 @@
+"""Exits by Merkle path. `-s` shows the gas."""
+
+from copy import deepcopy
+from random import Random
+
+import pytest
+
+from outcry.features.states.lib.statements import ExitClaim
+from outcry.features.states.types.blocks import PATH_GAS
+from outcry.features.states.types.keys import development_state_keys
+from outcry.primitives.bn254.field import ORDER
+from outcry.primitives.bn254.poseidon import poseidon
+from outcry.primitives.evm.gas import EXECUTION_GAS_MAX, gas_limit
+from tests.features.states.contracts.machines import ALICE, RemoteEvm
+from tests.features.states.contracts.rig import WALLET, A, Rig, funded_rig, points
+from tests.features.states.world import USD, proof_of
+from tests.settlement.forks.ethereumjs import CALL_GAS, ethereumjs, forks
+
+pytestmark = [pytest.mark.long, pytest.mark.xdist_group("state-contracts")]
+
+AIM_GAS = 2_000_000
+
+
+def test_the_contract_hashes_as_the_kernel_does_in_each_position(rig):
+    draw = Random(0).randrange
+    path = [[0] * 3, [ORDER - 1] * 3, *([draw(ORDER) for _ in range(3)] for _ in range(15))]
+    node, position = 0, 0
+    for level, siblings in enumerate(path):
+        child = level % 4
+        node = poseidon(*siblings[:child], node, *siblings[child:])
+        position |= child << 2 * level
+    assert rig.paths.root(0, position, path) == node
+
+
+def test_an_exit_takes_less_gas_than_the_aim_and_what_commands_expect(rig, one):
+    first = deepcopy(funded_rig(version=1))
+    for each in first, rig:
+        each.states.close(1)
+    claim = ExitClaim.of(first.one.ledger, A, USD)
+    proof = points(proof_of(first.keys.exit, claim, first.one.ledger))
+    by_proof, by_path = first.states.exit(1, *claim[1:], proof), rig.states.exit(*one.exit_call())
+    print(by_proof, by_path)
+    assert rig.usd.balanceOf(ALICE) == WALLET - claim.units  # the rest is in the second state
+    assert by_path < AIM_GAS
+    assert by_path - by_proof == pytest.approx(PATH_GAS, rel=0.05)
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("rules", forks())
+def test_the_deployment_and_an_exit_fit_each_fork(rules, monkeypatch):
+    monkeypatch.setattr("outcry.settlement.endpoints.ANSWER_TIMEOUT_S", 300)  # EthereumJS is slow
+    gas_max = EXECUTION_GAS_MAX if rules == "osaka" else CALL_GAS
+    with ethereumjs(rules) as url, RemoteEvm(url, gas_max) as evm:
+        rig = Rig(evm, development_state_keys(1, 2))
+        state = rig.register(tokens=[USD])
+        state.open(ALICE)
+        state.settle(*state.inbox())
+        rig.states.close(state.number)
+        state.exit()
+        print(rules, rig.creation_gas, evm.gas)
+        assert evm.gas < AIM_GAS
+        assert gas_limit(max(rig.creation_gas.values())) <= gas_max
