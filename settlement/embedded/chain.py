@@ -28,6 +28,7 @@ from outcry.primitives.evm.anchors import keccak
 from outcry.settlement.dev_accounts import ACCOUNTS_FUNDED, HD_PATH, MNEMONIC
 from outcry.settlement.embedded.bls_precompiles import PRECOMPILES
 from outcry.settlement.embedded.bn254_precompiles import BN254_PRECOMPILES
+from outcry.settlement.embedded.native_paths import NativePathsComputation
 from outcry.settlement.embedded.rendering import stored_block
 from outcry.settlement.embedded.store import EvmStore
 from outcry.settlement.faults import EvmStateUnusable
@@ -103,10 +104,10 @@ class _StoreDB(BaseDB):
         return self._store.get(key) is not None
 
 
-def _fast_prague() -> type[PragueVM]:
+def _fast_prague(base: type[PragueComputation] = PragueComputation) -> type[PragueVM]:
     """A subclass with our precompiles: py-evm's own classes are shared by the whole process."""
     precompiles = {**PRAGUE_PRECOMPILES, **PRECOMPILES, **BN254_PRECOMPILES}
-    computation = PragueComputation.configure(_precompiles=precompiles)
+    computation = base.configure(_precompiles=precompiles)
     return PragueVM.configure(_state_class=PragueState.configure(computation_class=computation))
 
 
@@ -140,7 +141,7 @@ class EmbeddedChain:
         self.accounts: tuple[bytes, ...] = backend.get_accounts()
         self._chain_class: Any = type(backend.chain)
         self._chain_class.chain_id = chain_id
-        self._chain_class.vm_configuration = ((0, _fast_prague()),)
+        self._chain_class.vm_configuration = ((0, _fast_prague(NativePathsComputation)),)
         genesis = backend.chain.get_canonical_block_by_number(0)
         self._lock = threading.Lock()
         self._ahead_s = 0

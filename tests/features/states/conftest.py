@@ -17,7 +17,14 @@ def first_template(tmp_path_factory):
 
 @pytest.fixture
 def world(request, world_template, tmp_path):
-    is_first = getattr(request, "param", None) == 1
-    template = request.getfixturevalue("first_template") if is_first else world_template
-    with template.copy(tmp_path / "world") as world:
+    if getattr(request, "param", None) == 1:
+        yield request.getfixturevalue("first_world")
+        return
+    with world_template.copy(tmp_path / "world") as world:
+        yield world
+
+
+@pytest.fixture
+def first_world(first_template, tmp_path):
+    with first_template.copy(tmp_path / "world") as world:
         yield world

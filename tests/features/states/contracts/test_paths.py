@@ -2,6 +2,7 @@
 
 from copy import deepcopy
 from random import Random
+from unittest.mock import patch
 
 import pytest
 
@@ -11,6 +12,8 @@ from outcry.features.states.types.keys import development_state_keys
 from outcry.primitives.bn254.field import ORDER
 from outcry.primitives.bn254.poseidon import poseidon
 from outcry.primitives.evm.gas import EXECUTION_GAS_MAX, gas_limit
+from outcry.settlement.embedded import native_paths
+from outcry.settlement.embedded.chain import _fast_prague
 from tests.features.states.contracts.machines import ALICE, RemoteEvm
 from tests.features.states.contracts.rig import WALLET, A, Rig, funded_rig, points
 from tests.features.states.world import USD, proof_of
@@ -30,6 +33,21 @@ def test_the_contract_hashes_as_the_kernel_does_in_each_position(rig):
         node = poseidon(*siblings[:child], node, *siblings[child:])
         position |= child << 2 * level
     assert rig.paths.root(0, position, path) == node
+
+
+def test_the_embedded_chains_shortcut_has_the_result_and_the_gas_of_the_code(rig):
+    def run(evm):
+        done = evm._run(ALICE, *call)[1]
+        return done.output, done.get_gas_used()
+
+    draw = Random(1).getrandbits
+    path = [[draw(256) for _ in range(3)] for _ in range(17)]
+    call = rig.paths.encoded("root", draw(256), draw(256), path)
+    interpreted = run(rig.evm)
+    rig.evm._vm = _fast_prague(native_paths.NativePathsComputation)
+    with patch.object(native_paths, "poseidon", wraps=poseidon) as hashes:
+        assert run(deepcopy(rig.evm)) == interpreted
+    assert hashes.call_count == len(path)
 
 
 def test_an_exit_takes_less_gas_than_the_aim_and_what_commands_expect(rig, one):

@@ -258,8 +258,8 @@ def test_an_interrupted_deposit_or_pull_takes_the_money_once(world, liar, tmp_pa
     assert [(one.order.target, one.said.state) for one in bob.orders()] == [(Target.WALLET, "open")]
 
 
-@pytest.mark.parametrize("world", [1], indirect=True)
-def test_nothing_is_deposited_without_the_exits_key(world, tmp_path, monkeypatch):
+def test_nothing_is_deposited_without_the_exits_key(first_world, tmp_path, monkeypatch):
+    world = first_world
     keys.load_key(world.keys.exit)
     content, bob = keys.key_path(world.keys.exit).read_bytes(), holder_of(world.bob, tmp_path)
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))

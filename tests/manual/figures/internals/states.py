@@ -12,6 +12,8 @@ _FEE = re.search(r"FEE_LIMIT: .* = (\d+) \* 10\*\*16", source_of("States").read_
 _POWERS = {2**24: "2²⁴"}
 
 FIGURES = [
+    f"and {blocks.GRACE_BLOCKS} blocks",
+    f"up to {blocks.GRACE_BLOCKS_MAX:,} blocks",
     f"last {history.OLD_SLOTS_MAX:,} slots",
     f"those of {follower.SNAPSHOT_AGE_BLOCKS:,} blocks",
     f"more than {BEHIND_S_MAX // 3_600} hours",
