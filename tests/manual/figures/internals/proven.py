@@ -6,8 +6,10 @@ from outcry.features.proven.service.duties import jobs
 from outcry.features.proven.service.retirement.divergence import LOST_BLOCK_S_MAX
 from outcry.features.proven.types import terms
 from outcry.features.states.settlement.history import PAYING_BLOCKS_MAX
+from outcry.settlement.deploying.preparation import GUARDED_SIGNERS_MAX
 
 FIGURES = [
+    f"stores them, up to {GUARDED_SIGNERS_MAX}",
     f"for {LOST_BLOCK_S_MAX // 3_600} hours",
     f"at most {EARLIER_STATES_ITEMS_MAX} of them",
     f"After {feature.SIGNATURES_PER_BLOCK_ITEMS_MAX} such signatures",
