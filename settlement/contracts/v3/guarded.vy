@@ -15,6 +15,7 @@ interface Vault:
     def committed_at(number: uint256) -> uint256: view
     def payable_from(number: uint256) -> uint256: view
     def window_s() -> uint256: view
+    def blocks_min() -> uint256: view
     def disputed() -> uint256: view
     def overpaid(token: uint256) -> uint256: view
     def withdrawal_roots(number: uint256) -> bytes32: view

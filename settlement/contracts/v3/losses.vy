@@ -34,6 +34,7 @@ event Settled:
     paid: uint256
 
 charges_until: public(uint256)  # a token with a loss is not paid before
+_charges_until_block: uint256  # nor before this block of the chain
 charged: public(HashMap[uint256, uint256])  # a bit for each withdrawal of a dropped rollup block
 holders: public(HashMap[address, HashMap[uint256, Holder]])  # by account and token
 _losses: HashMap[uint256, Loss]  # by token
@@ -42,6 +43,7 @@ _losses: HashMap[uint256, Loss]  # by token
 @internal
 def begin():
     self.charges_until = block.timestamp + staticcall guarded.vault.window_s()
+    self._charges_until_block = block.number + staticcall guarded.vault.blocks_min()
 
 
 @external
@@ -80,6 +82,7 @@ def settle(account: address, token: uint256, units: uint256) -> uint256:
     last: uint256 = staticcall guarded.vault.disputed() - 1
     assert block.timestamp >= staticcall guarded.vault.payable_from(last), "not final yet"
     assert block.timestamp >= self.charges_until, "not final yet"
+    assert block.number >= self._charges_until_block, "not final yet"
     holder: Holder = self.holders[account][token]
     deducted: uint256 = min(holder.debt, units)
     due: uint256 = self._due(token, loss, holder, units)

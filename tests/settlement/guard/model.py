@@ -27,12 +27,12 @@ class Rollup:
 class Model:
     def __init__(self, holdings, stakes, blocks_min):
         self.stakes, self.blocks_min, self.assets = stakes, blocks_min, sum(holdings.values())
-        self.time = self.height = self.dropped_at = 0
+        self.time = self.height = 0
         self.rollups, self.last = {1: Rollup(0, 0, holdings, [], None)}, 1
         self.limit, self.stated = ALLOWANCE, 0
         self.is_stopped, self.announced, self.exited = False, None, set()
         self.received, self.debts, self.claims, self.shares = (Counter() for _ in range(4))
-        self.recovered = 0
+        self.recovered, self.dropped_at = 0, None
 
     def has_passed(self, time, height, seconds):
         return self.time >= time + seconds and self.height >= height + self.blocks_min
@@ -100,7 +100,7 @@ class Model:
     def dispute(self, number):
         if not self.is_open(number):
             return False
-        self.last, self.is_stopped, self.dropped_at = number - 1, True, self.time
+        self.last, self.is_stopped, self.dropped_at = number - 1, True, (self.time, self.height)
         return True
 
     def announce(self):
@@ -136,7 +136,7 @@ class Model:
             self.assets -= units
             self.received[account] += units
             return True
-        if not self.is_final(self.last) or self.time < self.dropped_at + WINDOW_S:
+        if not self.is_final(self.last) or not self.has_passed(*self.dropped_at, WINDOW_S):
             return False
         deducted = min(self.debts[account], units)
         self.debts[account] -= deducted

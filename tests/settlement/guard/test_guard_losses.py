@@ -12,6 +12,7 @@ from tests.settlement.guard.bench import WINDOW_S
 from tests.settlement.guard.mistakes import catches
 from tests.settlement.guard.rig import (
     ALICE,
+    BLOCKS_MIN,
     BOB,
     CAROL,
     COIN,
@@ -89,6 +90,20 @@ def test_only_a_token_with_a_loss_waits_for_the_charges(rig):
     rig.wait(1)
     rig.exit(ALICE, COIN)
     assert (rig.owned(ALICE, USD), rig.owned(ALICE, COIN)) == (500_000, 499_500)
+
+
+@catches("losses.settle", "self._charges_until_block")
+def test_an_outage_after_the_drop_leaves_time_for_the_charges(rig):
+    forged = rig.commit((BOB, USD, 2_000))
+    rig.claim(forged)
+    rig.confirm(forged)
+    rig.wait(WINDOW_S, BLOCKS_MIN - 1)
+    with refused("not final yet"):
+        rig.exit(BOB)
+    rig.charge(forged)
+    rig.wait(1, blocks=1)
+    rig.exit(BOB)
+    assert rig.owned(BOB) == HOLDINGS[BOB]
 
 
 @catches("losses.settle", "payable_from(last)")
