@@ -67,7 +67,7 @@ def _check_blocks(blocks_min: int, blocks: WindowBlocks) -> Finding:
         return warn("blocks_min", what, "expect longer waits while the chain is quiet")
     if blocks.slowest:
         what += f", of the {blocks.slowest:,} that the chain makes in a window"
-    if blocks_min < blocks.recommended // 2:
+    if 2 * blocks_min < blocks.slowest:
         what += ": a window could pass during an outage of the chain"
         return warn("blocks_min", what, "for real money, deploy a network file without blocks_min")
     return ok("blocks_min", what)

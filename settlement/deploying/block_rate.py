@@ -13,7 +13,9 @@ SAMPLES = 8  # consecutive ranges of blocks; their rates differ if a chain makes
 SAMPLE_BLOCKS_MIN = 128  # a chain that is too short for such ranges has no known rate
 SAMPLE_BLOCKS_MAX = 2_048  # on Arbitrum, these still span some 40 blocks of the parent chain
 BLOCKS_PER_SECOND_MAX = 10  # is taken for the fastest rate if none is known
-WINDOW_PARTS = 4  # a window needs 1/N of the usual blocks, so a slower chain does not prolong it
+# Of the usual blocks, that a window needs. Alarms for missing data begin after half of it, and
+# must have time after an outage. With more, missed slots would prolong each window.
+WINDOW_PERCENT = 75
 
 
 class WindowBlocks(NamedTuple):
@@ -25,7 +27,7 @@ class WindowBlocks(NamedTuple):
     @property
     def recommended(self) -> int:
         """The default of a vault's `blocks_min`."""
-        return self.slowest // WINDOW_PARTS
+        return self.slowest * WINDOW_PERCENT // 100
 
 
 def window_blocks(web3: Web3, chain_id: int, window_s: int, last: int) -> WindowBlocks:

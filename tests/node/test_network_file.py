@@ -139,7 +139,7 @@ def test_every_window_of_an_earlier_file_works_and_a_risky_one_is_named(load, wi
     ("change", "complaints"),
     [
         ({}, []),
-        ({"blocks_min": 0}, [("blocks_min", "warn")]),
+        ({"blocks_min": 150}, [("blocks_min", "warn")]),
         ({"blocks_min": 601}, [("blocks_min", "warn")]),
         ({"blocks_min": 701}, [("blocks_min", "fail")]),
         ({"extension_s": 7_200}, [("guard", "fail")]),
@@ -148,7 +148,7 @@ def test_every_window_of_an_earlier_file_works_and_a_risky_one_is_named(load, wi
     ],
 )
 def test_founders_hear_of_a_deployer_s_unsafe_times(load, change, complaints):
-    guard = GuardPlan(bytes(32), {0: 1}, **{"blocks_min": 150} | change)
+    guard = GuardPlan(bytes(32), {0: 1}, **{"blocks_min": 450} | change)
     found = check_guard(load().draft.genesis(DEPLOYMENT, 1), 7_200, guard, WindowBlocks(600, 700))
     assert [(one.check, one.state) for one in found if one.state != "ok"] == complaints
 

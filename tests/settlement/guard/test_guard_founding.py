@@ -91,14 +91,14 @@ class Timed(Manners):
 @pytest.mark.parametrize(
     ("chain", "chain_id", "last", "recommended"),
     [
-        pytest.param(Timed(lambda n: 12 * n), 1, 10**6, 150, id="ethereum"),
-        pytest.param(Timed(lambda n: n // 4, lambda n: n // 48), 42_161, 10**6, 147, id="arbitrum"),
-        pytest.param(Timed(lambda n: 600 * min(n, 990_000) + n), 5, 10**6, 2, id="on-demand"),
+        pytest.param(Timed(lambda n: 12 * n), 1, 10**6, 450, id="ethereum"),
+        pytest.param(Timed(lambda n: n // 4, lambda n: n // 48), 42_161, 10**6, 441, id="arbitrum"),
+        pytest.param(Timed(lambda n: 600 * min(n, 990_000) + n), 5, 10**6, 8, id="on-demand"),
         pytest.param(Timed(lambda n: 12 * n), 1, 1_024, 0, id="young"),
         pytest.param(Timed(lambda n: 12 * n), CHAIN_ID, 10**6, 0, id="development"),
     ],
 )
-def test_a_window_needs_a_quarter_of_the_blocks(served, chain, chain_id, last, recommended):
+def test_a_window_needs_three_quarters_of_the_blocks(served, chain, chain_id, last, recommended):
     with closing(Endpoints([served(chain)])) as endpoints:
         blocks = block_rate.window_blocks(endpoints.web3(), chain_id, WINDOW_S, last)
     assert blocks.recommended == recommended
@@ -113,9 +113,9 @@ def test_a_measured_number_is_in_the_vault_and_not_in_the_order(evm, deployer, s
     order = replace(ORDER, guard=replace(GUARD, blocks_min=None))
     with Deployer(served(Timed(lambda n: 12 * n)), dev_key(3)) as measuring:
         prepared = measuring.prepare(order)
-        assert (prepared.order, measuring.quote(prepared).blocks_min) == (order.hash(), 150)
+        assert (prepared.order, measuring.quote(prepared).blocks_min) == (order.hash(), 450)
     found = inspect([evm.url], deployer.carry_out(prepared).vault_bytes, SIGNERS, TERMS)
-    assert (found.is_genuine, found.guard.blocks_min) == (True, 150)
+    assert (found.is_genuine, found.guard.blocks_min) == (True, 450)
 
 
 def test_a_number_of_blocks_that_would_freeze_money_is_refused(deployer):
