@@ -361,13 +361,17 @@ class Rollups(Feature):
             contents.accumulator,
             self.balance_root,
             changes + contents.pool_update,
-            self._terms(),
+            self._terms(contents.entries),
         )
 
-    def _terms(self) -> bytes:
+    def _terms(self, consumed: int) -> bytes:
         if self.state_allowances is None:
             return b""
-        return Terms(self.state_tree(), self.state_allowances(self._holdings())).encode()
+        inbox = self.context.the(Inbox)
+        changes = self.state_tree(), self.state_allowances(self._holdings())
+        if inbox.next_index == consumed:
+            return Terms(*changes).encode()
+        return Terms(*changes, inbox.next_index, inbox.accumulator).encode()
 
     def _holdings(self) -> list[int]:
         """The units by token of all accounts and notes in the newest rollup block, or the draft."""

@@ -13,7 +13,7 @@ from enum import IntEnum
 from typing import Final, NamedTuple
 
 from outcry.primitives.codec import Bytes20, Record, Unsigned
-from outcry.primitives.evm.anchors import WORD_BYTES, keccak, word
+from outcry.primitives.evm.anchors import EMPTY_ACCUMULATOR, WORD_BYTES, keccak, word
 from outcry.primitives.evm.eip712 import TypedMessage, vault_separator
 from outcry.primitives.evm.keccak_tree import KeccakTree
 
@@ -23,7 +23,8 @@ VOTES_ITEMS_MAX: Final = 64  # in one call of the guard; more need further calls
 ALLOWANCE_PARTS: Final = 10  # a withdrawal above 1/N of the remaining allowance waits
 
 _CHANGE: Final = struct.Struct(">BQ")
-TERMS_BYTES_MAX: Final = WORD_BYTES + 256 * _CHANGE.size  # a root, and a change for every token
+_HEAD: Final = struct.Struct("32s32s32s")
+TERMS_BYTES_MAX: Final = _HEAD.size + 256 * _CHANGE.size  # with a change for every token
 _STAKER: Final = struct.Struct(">20s20sQ")
 _LEAF: Final = b"\x04"
 _VOTE_FIELDS: Final = (("uint256", "number"), ("bytes32", "content"))
@@ -55,23 +56,31 @@ def encode_allowances(allowances: Mapping[int, int]) -> bytes:
 
 
 class Terms(NamedTuple):
-    """The changes that a rollup block makes to the tree of validators and to the allowances."""
+    """The changes that a rollup block makes to the tree of validators and to the allowances.
+
+    If the exchange has `executed` more entries of the inbox than the rollup block consumes, the
+    vault checks their `accumulator` too. Otherwise voters could invent entries that affect it.
+    """
 
     validators: bytes
     allowances: Mapping[int, int]
+    executed: int = 0
+    accumulator: bytes = EMPTY_ACCUMULATOR
 
     def encode(self) -> bytes:
-        """Most rollup blocks change neither, and their terms are empty."""
-        if self.validators == SAME_TREE and not self.allowances:
+        """Terms that say nothing are empty."""
+        if self == Terms(SAME_TREE, {}):
             return b""
-        return self.validators + encode_allowances(self.allowances)
+        head = self.validators + word(self.executed) + self.accumulator
+        return head + encode_allowances(self.allowances)
 
 
 def decode_terms(data: bytes) -> Terms:
     """Read terms as the vault does, which ignores an incomplete change at their end."""
-    starts = range(WORD_BYTES, len(data) - _CHANGE.size + 1, _CHANGE.size)
+    validators, executed, accumulator = _HEAD.unpack_from(data.ljust(_HEAD.size, b"\x00"))
+    starts = range(_HEAD.size, len(data) - _CHANGE.size + 1, _CHANGE.size)
     changes = (_CHANGE.unpack_from(data, start) for start in starts)
-    return Terms(data[:WORD_BYTES] or SAME_TREE, dict(changes))
+    return Terms(validators, dict(changes), int.from_bytes(executed, "big"), accumulator)
 
 
 class Staker(Record):

@@ -208,9 +208,7 @@ def _vault_calls(
         return [Call(None, whole, gas=estimates.vault_gas(sender, whole, parts))]
     calls = [Call(None, whole, gas=estimates.vault_gas(sender, whole))]
     for code in order.guard.codes() if order.guard else ():
-        gas = estimates.vault_gas(
-            sender, code
-        )  # as a creation, since there is no vault to call yet
+        gas = estimates.vault_gas(sender, code)  # as a creation: there is no vault to call yet
         calls.append(Call(vault, calldata("complete(bytes)", code), gas=gas))
     return calls
 

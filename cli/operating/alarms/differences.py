@@ -33,6 +33,9 @@ def stated(statement: RollupStatement | None, tokens: Sequence[TokenDeployment])
     fields, terms = msgspec.structs.asdict(statement), decode_terms(statement.terms)
     if terms.validators != SAME_TREE:
         fields["tree of validators"] = terms.validators
+    if terms.executed or any(terms.accumulator):
+        fields["executed entries"] = terms.executed
+        fields["accumulator of executed entries"] = terms.accumulator
     for token, units in terms.allowances.items():
         fields[f"allowance of token {token}"] = _money(units, token, tokens)
     if statement.terms != terms.encode():

@@ -242,7 +242,7 @@ def commit(
     @param signers_hash Of those who sign the next rollup block.
     @param signers Those whose hash the last one named: 128 bytes of key and 32 of power each.
     @param absent A bit for each signer, from the lowest: set for those who did not sign.
-    @param terms A new tree of validators, and new allowances; see `formats`.
+    @param terms A new tree of validators, further entries, and new allowances; see `formats`.
     """
     last: Rollup = self.last_rollup
     self._check_running()
@@ -270,10 +270,15 @@ def commit(
     claims.withdrawal_roots[number] = withdrawal_root
     self._set_last(number, head)
     if len(terms) > 0:
+        # Voters report the inbox to all nodes, so only the vault can tell an invented entry.
+        executed: uint256 = extract32(terms, 32, output_type=uint256)
+        assert extract32(terms, 64) == inbox.accumulator_at[executed], "wrong accumulator"
         validators: bytes32 = extract32(terms, 0)
         if validators != empty(bytes32):
             extcall guard.add_tree(validators)
-        changes: Bytes[formats.TERMS_BYTES_MAX] = slice(terms, 32, len(terms) - 32)
+        changes: Bytes[formats.TERMS_BYTES_MAX] = slice(
+            terms, formats.CHANGES_START, len(terms) - formats.CHANGES_START
+        )
         allowances.state(number, convert(changes, Bytes[allowances.CHANGES_BYTES_MAX]))
         log TermsChanged(number=number, terms=terms)
     log RollupCommitted(

@@ -4,8 +4,10 @@
 @title The formats on which the vault and its guard agree
 @license Apache-2.0
 @dev A rollup block's statement is a `Head` and its terms, and its content is the hash of that.
-    Terms are empty, or the root of a new tree of validators (zero if there is none) and then the
-    allowances that change. `primitives/evm/guard.py` holds the other half.
+    Terms are empty, or three words and then the allowances that change. The words are the root of
+    a new tree of validators, and the count and the running hash of the entries that the exchange
+    has executed, if it has not consumed them all. Zeros say nothing.
+    `primitives/evm/guard.py` holds the other half.
 """
 
 import allowances
@@ -31,7 +33,8 @@ interface Guard:
     ) -> bool: view
 
 HEAD_BYTES: constant(uint256) = 256
-TERMS_BYTES_MAX: constant(uint256) = 32 + allowances.CHANGES_BYTES_MAX
+CHANGES_START: constant(uint256) = 96
+TERMS_BYTES_MAX: constant(uint256) = CHANGES_START + allowances.CHANGES_BYTES_MAX
 STATEMENT_BYTES_MAX: constant(uint256) = HEAD_BYTES + TERMS_BYTES_MAX
 SIGNERS_MAX: constant(uint256) = 64
 SIGNER_BYTES: constant(uint256) = 160  # a key of 128 bytes, and a power

@@ -44,6 +44,9 @@ class TermsReader:
             self._stakes.append((day, self._stakers()))
         if rollup is not None:
             terms = decode_terms(rollup.terms)
+            bound = max((rollup.entries, rollup.accumulator), (terms.executed, terms.accumulator))
+            executed = exchange.inbox.next_index, exchange.inbox.accumulator
+            require(bound == executed, "the vault would not notice an invented entry")
             self._holdings.append((exchange.time_ms, held.copy()))
             self._check_allowances(terms.allowances)
             self._check_tree(terms.validators)

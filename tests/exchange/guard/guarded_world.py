@@ -24,7 +24,7 @@ class GuardedWorld(ElectedWorld):
     def apply(self, block):
         result = super().apply(block)
         if result.rollup is not None:
-            root, changes = decode_terms(result.rollup.terms)
+            root, changes, *_ = decode_terms(result.rollup.terms)
             self.allowances |= changes
             self.roots += [root] * (root != SAME_TREE)
         return result

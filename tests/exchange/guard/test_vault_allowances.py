@@ -3,6 +3,7 @@
 import pytest
 from msgspec.structs import replace
 
+from outcry.exchange import EntryKind
 from outcry.exchange.guard.allowances import SHARE_PPM_MAX
 from outcry.exchange.money import light_rollups
 from outcry.exchange.types.actions import Withdraw
@@ -68,6 +69,16 @@ def test_the_rollup_block_with_a_withdrawal_states_the_lower_allowance(
     rollup = withdraw(world, HELD // 2)
     assert (world.exchange.rollups.valued_height < rollup.height) == is_light
     assert decode_terms(rollup.terms).allowances[QUOTE] == ALLOWANCE // 2
+
+
+def test_a_light_block_has_the_vault_check_the_entries_that_it_does_not_consume(world, monkeypatch):
+    monkeypatch.setattr(light_rollups, "ALWAYS_FULL_ACCOUNTS_MAX", 0)
+    world.chain.add(OWNER, QUOTE, 1, EntryKind.WITHDRAW)
+    world.chain.add(OWNER, QUOTE, HELD)
+    world.run()
+    rollup, inbox = world.begin(ms=61_000).rollup, world.exchange.inbox
+    assert rollup.entries == inbox.next_index - 2
+    assert decode_terms(rollup.terms)[2:] == (inbox.next_index, inbox.accumulator)
 
 
 def test_a_small_withdrawal_and_a_huge_deposit_state_nothing(world):

@@ -13,7 +13,7 @@ from outcry.node.settlement.pending import rollup_statement
 from outcry.node.sync.snapshots.contents import install
 from outcry.node.sync.snapshots.history import History, history_up_to
 from outcry.node.tables import feature_tables
-from outcry.primitives.evm.guard import ValidatorTree, decode_terms
+from outcry.primitives.evm.guard import Terms, ValidatorTree, decode_terms
 from outcry.storage import Index
 from tests.node.api import api_world
 from tests.node.api.api_people import STAKE_MIN, make_genesis, operator
@@ -48,7 +48,10 @@ def stated_root(node):
 async def test_a_node_signs_and_shows_the_terms_and_stores_their_tree(node):
     row, stakers = node.index.rollup(1), stored_stakers(node.index, stated_root(node))
     assert [one.stake for one in stakers] == [2 * STAKE_MIN + 1]
-    assert rollup_statement(node.genesis, row, []).terms == ValidatorTree(stakers).root
+    assert (
+        rollup_statement(node.genesis, row, []).terms
+        == Terms(ValidatorTree(stakers).root, {}).encode()
+    )
     assert rollup_view(row).terms == "0x" + row.terms.hex()
 
 

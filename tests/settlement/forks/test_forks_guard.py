@@ -34,7 +34,7 @@ def url(rules):
 def test_each_transaction_of_the_largest_founding_is_within_the_cap(url, rules):
     signers = SIGNERS * GUARDED_SIGNERS_MAX
     terms = Terms(b"t" * 32, dict.fromkeys(range(TOKENS_MAX), 10**12))
-    order = Order(signers, [USD] * TOKENS_MAX, version=3, guard=GuardPlan(*terms))
+    order = Order(signers, [USD] * TOKENS_MAX, version=3, guard=GuardPlan(*terms[:2]))
     with Deployer(url, dev_key(0)) as deployer:
         prepared = deployer.prepare(order)
         vault = deployer.carry_out(prepared).vault_bytes

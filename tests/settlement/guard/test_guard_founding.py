@@ -26,7 +26,7 @@ from tests.settlement.conftest import CHAIN_ID
 WINDOW_S = 7_200
 SIGNERS = [(AnchorKey(bytes(32)).public, 1)]
 TERMS = Terms(b"t" * 32, {0: 500})
-GUARD = GuardPlan(*TERMS, extension_s=9_000, tree_age_s=9_001, grace_s=8_000, blocks_min=3)
+GUARD = GuardPlan(*TERMS[:2], extension_s=9_000, tree_age_s=9_001, grace_s=8_000, blocks_min=3)
 COIN = TokenDeployment("ETH", THE_COIN, 8, 10**10)
 ORDER = Order(SIGNERS, [COIN], window_s=WINDOW_S, version=3, guard=GUARD)
 
@@ -92,7 +92,7 @@ class Timed(Manners):
     ("chain", "chain_id", "last", "recommended"),
     [
         pytest.param(Timed(lambda n: 12 * n), 1, 10**6, 450, id="ethereum"),
-        pytest.param(Timed(lambda n: n // 4, lambda n: n // 48), 42_161, 10**6, 441, id="arbitrum"),
+        pytest.param(Timed(lambda n: n // 4, lambda n: n // 48), 42_161, 10**6, 442, id="arbitrum"),
         pytest.param(Timed(lambda n: 600 * min(n, 990_000) + n), 5, 10**6, 8, id="on-demand"),
         pytest.param(Timed(lambda n: 12 * n), 1, 1_024, 0, id="young"),
         pytest.param(Timed(lambda n: 12 * n), CHAIN_ID, 10**6, 0, id="development"),

@@ -64,6 +64,17 @@ def test_a_thief_gets_less_than_the_allowance_and_all_holders_share_the_loss(rig
     assert (rig.owned(THIEF), rig.owned(rig.vault.address)) == (4_000, 0)
 
 
+@catches("Vault3.commit", "accumulator_at[executed]")
+def test_a_light_block_that_rests_on_an_invented_entry_is_refused(rig):
+    rig.deposit(1)
+    count = rig.vault.entry_count()
+    true = rig.vault.accumulator_at(count)
+    for invented in ((count, b"i" * 32), (count + 1, true)):
+        with refused("wrong accumulator"):
+            rig.commit(entries=count - 1, terms=Terms(ZERO, {}, *invented).encode())
+    rig.commit(entries=count - 1, terms=Terms(ZERO, {}, count, true).encode())
+
+
 def stop_by_request(rig, **forgery):
     """Thieves leave out their own request, and so can stop the vault just after their block."""
     entry = rig.vault.entry_count()
