@@ -64,6 +64,15 @@ def test_a_thief_gets_less_than_the_allowance_and_all_holders_share_the_loss(rig
     assert (rig.owned(THIEF), rig.owned(rig.vault.address)) == (4_000, 0)
 
 
+def test_a_theft_that_no_more_than_a_third_confirms_takes_everything(rig):
+    forged = rig.commit((THIEF, USD, ALL))
+    rig.alarm(forged)
+    rig.confirm(forged, range(10))
+    rig.wait(EXTENSION_S)
+    rig.claim(forged)
+    assert rig.owned(THIEF) == ALL
+
+
 @catches("Vault3.commit", "accumulator_at[executed]")
 def test_a_light_block_that_rests_on_an_invented_entry_is_refused(rig):
     rig.deposit(1)
