@@ -150,7 +150,6 @@ class _Process:
                 finally:
                     if self._last_resort is not None:
                         self._last_resort.cancel()
-                self._watchdog.records.stakers = lambda _root: None  # frees the old state
                 gc.unfreeze()
                 if self._following is not None:
                     await self._change_over(self._following)
@@ -188,7 +187,6 @@ class _Process:
         ):
             self._network = node.network
             node.watchdog = self._watchdog
-            self._watchdog.records.stakers = node.exchange.stakers
             node.ledger.rehearse_at(self._failed_height)
             recovered = trio.Event()
             if rotation is not None:
@@ -224,6 +222,7 @@ class _Process:
             node.p2p,
             height=lambda: node.ledger.height,
             sets=lambda: node.replica.sets,
+            may_skip=self._watchdog.may_skip_blocks,
         )
         await resync.prepare()
         self._close_node(scope)

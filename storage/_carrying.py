@@ -30,7 +30,7 @@ def carry_over(source: apsw.Connection, target: apsw.Connection) -> Iterator[Fre
     for table, rows in _ROWS.items():
         yield from _copy(source, rows, target, table)
     for row in source.execute("SELECT * FROM marks WHERE name GLOB ?", (f"{CARRIED_MARKS}*",)):
-        target.execute("INSERT OR IGNORE INTO marks VALUES(?, ?)", row)
+        target.execute("INSERT OR REPLACE INTO marks VALUES(?, ?)", row)
         yield Freed()
     for row in source.execute(_BLOCKS):
         write_blocks(target, [row])

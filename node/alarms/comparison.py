@@ -1,5 +1,6 @@
 """Finds the vault's first open rollup block that a node cannot vouch for."""
 
+import time
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from outcry.answers.node import Verdict
@@ -10,6 +11,7 @@ if TYPE_CHECKING:
     from outcry.settlement.access.guard_calls import GuardState
 
 COMPARED_ITEMS_MAX: Final = 256  # at one block of the chain, whose state endpoints soon forget
+AHEAD_HOURS_MAX: Final = 24  # a rollup block with a later block time counts as forged
 
 
 class Suspect(NamedTuple):
@@ -44,7 +46,17 @@ class Comparison:
 
     async def verdict(self, state: "GuardState", number: int) -> Verdict:
         """Compare any one of the vault's rollup blocks."""
+        if await self.is_postdated(state, number):
+            return "differs"
         return await self._records.verdict(number, await state.content(number), await state.last())
+
+    async def is_postdated(self, state: "GuardState", number: int) -> bool:
+        """Whether its block time is far ahead of both the chain and this machine.
+
+        Voters choose that time. By skipping years they could earn the whole reserve, and stake it.
+        """
+        latest_s = max(state.head.time_s, time.time()) + 3_600 * AHEAD_HOURS_MAX
+        return await self._records.time_ms(number) > 1_000 * latest_s
 
     async def is_in_step(self, state: "GuardState") -> bool:
         """Whether this node has computed the newest final rollup block."""

@@ -7,7 +7,6 @@ lowers that number, until less than a tenth of the stake lacks it.
 """
 
 import math
-from collections import deque
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Final
 
@@ -32,8 +31,6 @@ TURN_S_MAX: Final = 30
 TURNS_LEFT_MIN: Final = 64  # turns get shorter if fewer would fit before the deadline
 CATCH_UP_TURNS: Final = 2  # before an alarm for missing data: the node may have just started
 BISECTIONS_PER_WINDOW: Final = 8  # how often newly overdue rollup blocks are taken in
-LEADS_PER_DAY_MAX: Final = 16  # then a node only joins the alarms of others for missing data
-_DAY_S: Final = 86_400
 
 
 def prefixes(number: int) -> list[int]:
@@ -56,7 +53,6 @@ class Alarms:
         self._keys = keys
         self._due_s: float | None = None  # since when some alarm has been due
         self._sent_s = -math.inf
-        self._leads: deque[float] = deque([-math.inf] * LEADS_PER_DAY_MAX, LEADS_PER_DAY_MAX)
         self._unlisted = b""
         self.signed: GuardTransaction | None = None
         """The alarm that is due, until the chain has counted it."""
@@ -81,9 +77,8 @@ class Alarms:
         """
         for number in await self._targets(state, suspect, now_s, is_in_step=is_in_step):
             is_proven = (number, "differs") == suspect
-            is_first = not await state.stake(VoteKind.ALARM, number)
-            may_lead = is_in_step and (is_proven or now_s - self._leads[0] > _DAY_S)
-            if (is_first and not may_lead) or (ready := await self._sign(state, number)) is None:
+            may_send = is_in_step or await state.stake(VoteKind.ALARM, number)
+            if not may_send or (ready := await self._sign(state, number)) is None:
                 continue
             data, turn = ready
             self._due_s = self._due_s or now_s
@@ -92,8 +87,6 @@ class Alarms:
             wait_s = int(turns * min(TURN_S_MAX, left_s / TURNS_LEFT_MIN))
             if now_s >= self._due_s + wait_s or not self.takes_turns:
                 await self._send(state, number, data, now_s)
-                if is_first:
-                    self._leads.append(now_s)
             return
         self.rest()
 

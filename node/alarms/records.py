@@ -1,7 +1,7 @@
 """What a node's files say about rollup blocks and validators, whether the node runs or not."""
 
 from collections.abc import Callable
-from contextlib import closing, suppress
+from contextlib import closing
 from pathlib import Path
 from typing import Final, TypeVar
 
@@ -15,16 +15,14 @@ from outcry.exchange.types.vault_terms import first_stakers
 from outcry.node.execution.marks import stored_stakers
 from outcry.node.settlement.pending import founding_statement, rollup_statement
 from outcry.node.settlement.signers import decode_signers, first_signers
-from outcry.primitives.codec import UNDECODABLE
-from outcry.primitives.evm.guard import Staker, ValidatorTree
+from outcry.primitives.evm.guard import ValidatorTree
 from outcry.primitives.faults import Fault
 from outcry.primitives.runtime.durable import replace_file
 from outcry.settlement import RollupStatement, VaultRollup
-from outcry.storage import IndexView, RollupRow
+from outcry.storage import BlockRow, IndexView, RollupRow
 
 log = structlog.get_logger(__name__)
 
-TREES_ITEMS_MAX: Final = 32  # older files are removed
 ALARM_FILE: Final = "alarm.json"
 
 T = TypeVar("T")
@@ -39,8 +37,6 @@ class Records:
         self._index_path = index_path
         self._data = data
         self._tree: ValidatorTree | None = None
-        self.stakers: Callable[[bytes], list[Staker] | None] = lambda _root: None
-        """The exchange's validators by the root of their tree, once the node has a state."""
 
     async def read(self, query: Callable[[IndexView], T]) -> T | None:
         """The answer of the index; None if there is none, or if it is damaged.
@@ -76,37 +72,40 @@ class Records:
             executed = index.newest()  # first, so that the rollup blocks include this one's
             if (row := index.rollup(number)) is not None:
                 return "same" if self._statement(row).content() == content else "differs"
-            is_uncut = all(row.number < number for row in index.rollups(1))
             is_past = executed is not None and executed.height >= last.height
-            return "differs" if is_uncut and is_past else "missing"
+            return "differs" if is_past and _newest_number(index) < number else "missing"
 
         return await self.read(compare) or "missing"
 
-    async def tree(self, root: bytes) -> ValidatorTree | None:
-        """The tree of validators with this root. It is stored for times without an exchange."""
-        if self._tree is None or self._tree.root != root:
-            known = self.stakers(root) or await self.read(lambda index: stored_stakers(index, root))
-            self._tree = await trio.to_thread.run_sync(self._find_tree, root, known)
-        return self._tree
+    async def is_behind(self, number: int) -> bool:
+        """Whether this node has not yet come to a rollup block."""
+        return bool(await self.read(lambda index: _newest_number(index) < number))
 
-    def _find_tree(self, root: bytes, stakers: list[Staker] | None) -> ValidatorTree | None:
-        path = self._data / "trees" / root.hex()
-        if stakers is None:
-            stakers = first_stakers(self.genesis.exchange, self.genesis.validators)
-            with suppress(OSError, *UNDECODABLE):
-                stakers = msgspec.msgpack.decode(path.read_bytes(), type=list[Staker])
-        else:
-            _store(path, msgspec.msgpack.encode(stakers))
-            with suppress(OSError):
-                by_age = sorted(path.parent.iterdir(), key=lambda one: one.stat().st_mtime_ns)
-                for old in by_age[:-TREES_ITEMS_MAX]:
-                    old.unlink()
-        tree = ValidatorTree(stakers)
-        return tree if tree.root == root else None
+    async def time_ms(self, number: int) -> int:
+        """The block time of this node's rollup block, or a later one if that was pruned; else 0."""
+
+        def find(index: IndexView) -> BlockRow | None:
+            row = index.rollup(number)
+            return None if row is None else index.block(row.height) or index.oldest()
+
+        block = await self.read(find)
+        return 0 if block is None else block.time_ms
+
+    async def tree(self, root: bytes) -> ValidatorTree | None:
+        """The tree of validators with this root, from the index or the genesis."""
+        if self._tree is None or self._tree.root != root:
+            stored = await self.read(lambda index: stored_stakers(index, root))
+            stakers = stored or first_stakers(self.genesis.exchange, self.genesis.validators)
+            self._tree = await trio.to_thread.run_sync(ValidatorTree, stakers)
+        return self._tree if self._tree.root == root else None
 
     def store_alarm(self, signed: GuardTransaction) -> None:
-        """Keep the newest signed alarm where the operator finds it."""
-        _store(self._data / ALARM_FILE, msgspec.json.encode(signed))
+        """Keep the newest signed alarm for the operator. A full disk must not hold it up."""
+        path = self._data / ALARM_FILE
+        try:
+            replace_file(path, msgspec.json.encode(signed))
+        except OSError as error:
+            log.warning("alarm_file_not_stored", file=str(path), reason=error.strerror)
 
     def decline(self, number: int, content: bytes) -> None:
         """Note that the operator will not confirm against a rollup block. Errors: OSError."""
@@ -122,10 +121,5 @@ class Records:
         return self._data / "declined" / f"{number}-{content.hex()}"
 
 
-def _store(path: Path, data: bytes) -> None:
-    """Write a file if that is possible: a full disk must not hold up an alarm."""
-    try:
-        path.parent.mkdir(parents=True, exist_ok=True)
-        replace_file(path, data)
-    except OSError as error:
-        log.warning("alarm_file_not_stored", file=str(path), reason=error.strerror)
+def _newest_number(index: IndexView) -> int:
+    return max((row.number for row in index.rollups(1)), default=0)

@@ -31,8 +31,8 @@ log = structlog.get_logger(__name__)
 
 START_S_MAX: Final = 60  # for the node to recover; then the watchdog begins without it
 LAST_LOOK_S_MAX: Final = 30  # after a fault for which the process ends
-HALTING_CODES: Final = frozenset({"E290", "E350", "E353", "E433", "E438"})
-"""The faults that voters can cause, and after which a supervisor leaves a node down."""
+HALTING_CODES: Final = frozenset({"E290", "E350", "E352", "E353", "E433", "E438"})
+"""The faults that the voters' keys can cause, and after which a supervisor leaves a node down."""
 
 
 @dataclass(frozen=True)
@@ -62,6 +62,7 @@ class WatchdogService:
         self._config = config
         self._secret = keys.evm if config.node.role == "validator" else None
         self._watchdog: Watchdog | None = None
+        self._has_window = genesis.exchange.has_guard  # until the vault says otherwise
         self._is_failing = False
         self._is_ending = False
         self._pause = trio.CancelScope()
@@ -73,6 +74,16 @@ class WatchdogService:
     def view(self) -> GuardView | None:
         """What the last look has found; None if there is nothing to watch."""
         return None if self._watchdog is None else self._watchdog.view
+
+    async def may_skip_blocks(self) -> bool:
+        """Whether the node may go on from a snapshot, for which only the voters vouch.
+
+        They could withhold blocks and offer a forged one. So a validator keeps its own state for as
+        long as it can raise the alarm against the first rollup block that it lacks.
+        """
+        if self._secret is None or not self._has_window:
+            return True
+        return self._watchdog is not None and await self._watchdog.is_left_behind()
 
     async def run_beside(self, run_node: Callable[[], Awaitable[None]]) -> None:
         """Watch while the node runs. Errors: those of the node, once the watch has ended."""
@@ -122,6 +133,7 @@ class WatchdogService:
         """Look once; False if this vault never has anything to watch."""
         try:
             guard = await watchdog.chain.guard()
+            self._has_window = guard.window_s > 0
             if guard.window_s or guard.grace_s:
                 self._watchdog = watchdog
                 await watchdog.look()

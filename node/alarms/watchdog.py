@@ -72,6 +72,10 @@ class Watchdog:
             longest_s = max(POLL_S_MIN, (window_s or state.guard.grace_s) / LOOKS_PER_WINDOW_MIN)
             self.pause_s = min(IDLE_POLL_S if is_busy else pause_s, longest_s)
 
+    async def is_left_behind(self) -> bool:
+        """Whether this node lacks a rollup block that was final at the last look."""
+        return await self._records.is_behind(self._comparison.final)
+
     async def _read_view(self, state: "GuardState", suspect: Suspect | None) -> GuardView:
         extended = await state.extended(self._comparison.final, EXTENDED_ITEMS_MAX)
         undecided = [
@@ -80,8 +84,6 @@ class Watchdog:
             if not self._records.is_declined(number, await state.content(number))
         ]
         first = min(undecided, default=0)
-        if first:  # stores the tree for the operator's commands
-            await self._records.tree(await state.tree_of(first))
         tree = await self._records.tree(await state.tree_at(state.head.time_s))
         entries, self._entries = self._entries, await state.entry_count()
         return GuardView(

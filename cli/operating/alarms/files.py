@@ -41,7 +41,7 @@ class SignedVote(Record):
 class VoteRequest(Record):
     """All that any operator needs to vote against a rollup block, without a network.
 
-    `before` is the statement of the block before it, and empty if the node has not computed that.
+    `before` is the statement of the block before it, and empty if the node cannot vouch for it.
     """
 
     chain_id: Unsigned

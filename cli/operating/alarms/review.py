@@ -1,7 +1,7 @@
 """Reads the open alarms from a node's files and the chain. The node need not run."""
 
 from collections.abc import Awaitable, Callable
-from contextlib import closing
+from contextlib import closing, suppress
 from pathlib import Path
 from typing import Final, TypeVar
 
@@ -98,6 +98,8 @@ class Review:
             differences=[],
             remarks=[],
         )
+        if await self._comparison.is_postdated(state, number):
+            alarm.remarks.append("its block time is in the future, which pays rewards in advance")
         try:
             if alarm.verdict != "same":
                 await self._explain(alarm)
@@ -124,8 +126,6 @@ class Review:
         state = await self._state_with(number)
         if (tree := await self._records.tree(await state.tree_of(number))) is None:
             raise VoteDataMissing(f"the node lacks the validators of rollup block {number}")
-        before = await self._records.statement(number - 1)
-        is_known = before is not None and before.content() == await state.content(number - 1)
         return VoteRequest(
             self.chain.deployment.chain_id,
             self.chain.deployment.vault_bytes,
@@ -133,9 +133,19 @@ class Review:
             number,
             await state.content(number),
             await self._comparison.verdict(state, number),
-            before.encode() if before is not None and is_known else b"",
+            await self._statement(state, number - 1),
             list(tree.stakers),
         )
+
+    async def _statement(self, state: GuardState, number: int) -> bytes:
+        """What the vault has under a number; empty if that may be a forgery that can be dropped."""
+        own = await self._records.statement(number)
+        if own is not None and own.content() == await state.content(number):
+            return own.encode()
+        if not await state.is_open(number):
+            with suppress(ChainFault):  # an alarm does not need it
+                return (await self.chain.posted_statement(number))[0].encode()
+        return b""
 
     async def decline(self, number: int) -> str:
         """End the node's alert for a rollup block; its verdict. Errors: `RollupNotOpen`."""

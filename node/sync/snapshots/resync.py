@@ -17,7 +17,7 @@ Each step is durable before the next. A process that ends between two finishes a
 
 import os
 import shutil
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from contextlib import closing
 from pathlib import Path
 from typing import Final
@@ -53,7 +53,7 @@ class Resync:
     """Watches a running node, and fetches a snapshot when it cannot get its next block.
 
     `height` gives the height of the newest block that the node has executed, and `sets` the
-    latest validator sets that it knows.
+    latest validator sets that it knows. `may_skip` can forbid a snapshot for now.
     """
 
     def __init__(
@@ -63,12 +63,14 @@ class Resync:
         network: PeerNetwork,
         height: Callable[[], int],
         sets: Callable[[], list[ValidatorSet]],
+        may_skip: Callable[[], Awaitable[bool]] | None = None,
     ) -> None:
         self._config = config
         self._genesis = genesis
         self._network = network
         self._height = height
         self._sets = sets
+        self._may_skip = may_skip
         self._stalls = 0
         self._staging = config.path(config.node.data) / _STAGING_NAME
 
@@ -111,6 +113,14 @@ class Resync:
                 meaning="peers have pruned the next blocks, and an archive skips none",
                 next='add a node with keep = "all" to [p2p] bootstrap, or a copy of the chain to '
                 "[storage] sources: see docs/operations/archives.md",
+            )
+            return False
+        if self._may_skip is not None and not await self._may_skip():
+            log.error(
+                "resync_postponed",
+                height=height,
+                meaning="peers give no blocks, and a snapshot could hide a forged rollup block",
+                next="keep this node's data, and run outcry settlement alarms --config node.toml",
             )
             return False
         return True

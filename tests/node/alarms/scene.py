@@ -11,8 +11,10 @@ from outcry.node.alarms.records import Records
 from outcry.node.alarms.watchdog import Watchdog
 from outcry.node.config import load_config
 from outcry.node.creation import write_config
+from outcry.node.execution.marks import tree_mark
 from outcry.node.genesis.document import save_genesis
 from outcry.node.tables import feature_tables
+from outcry.primitives.evm.guard import pack_stakers
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.settlement.deploying.preparation import GuardPlan
@@ -34,7 +36,6 @@ class Scene(ExitStack):
     def __init__(self, url, folder, root=None, **plan):
         super().__init__()
         self.url, self.folder, self.validators = url, folder, Validators(STAKES)
-        self.trees = {self.validators.tree.root: self.validators.tree.stakers}
         self.deployer = self.enter_context(settlement.Deployer(url, settlement.dev_key(0)))
         guard = GuardPlan(root or self.validators.tree.root, {}, **plan)
         times = {"window_s": WINDOW_S, "silence_s": 7 * DAY_S, "deadline_s": DAY_S}
@@ -97,18 +98,21 @@ class Watcher:
         index = Index.open(self.config.index_path, network, tables=feature_tables())
         self.index = scene.enter_context(closing(index))
         self.compute(*range(1, computed + 1))
-        self.restart().stakers = scene.trees.get
+        self.store_tree(scene.validators.tree)
+        self.restart()
+
+    def store_tree(self, tree):
+        self.index.record_marks([tree_mark(tree.root, pack_stakers(tree.stakers))])
 
     def restart(self, payer=None):
-        """Begin without an exchange, and with `payer` as the present EVM key."""
+        """Begin anew, with `payer` as the present EVM key."""
         secrets = [key.secret for key in (payer, self.key) if key]
         records = Records(self.scene.genesis, self.config.index_path, self.data)
         self.dog = Watchdog(self.scene.connect(secrets[0]), records, [*map(LocalKey, secrets)])
-        return records
 
-    def compute(self, *numbers, **changed):
+    def compute(self, *numbers, time_ms=0, **changed):
         for number in numbers:
             names = [cid_of(b"%d %d" % (number, kind)) for kind in range(2)]
-            block = BlockRow(number, *names, number, root_of(number))
+            block = BlockRow(number, *names, time_ms + number, root_of(number))
             row = rollup(number, number)._replace(**changed)
             self.index.record_block(ChainRecord(block, rollups=[row]))

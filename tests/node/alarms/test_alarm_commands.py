@@ -24,6 +24,7 @@ from tests.cli.conftest import outcry as outcry
 from tests.client.single_node import GAS_WEI
 from tests.node.alarms.scene import FORGED
 from tests.node.signing_house import CHANGES, GENESIS
+from tests.settlement.guard.bench import WINDOW_S
 
 pytestmark = pytest.mark.long
 
@@ -118,6 +119,21 @@ def test_data_that_is_garbage_or_huge_is_named_as_such(desk, monkeypatch):
         [alarm] = desk.json(f"alarms NODE --number {number}")["alarms"]
         assert remark in alarm["remarks"][0]
         assert alarm["differences"]
+
+
+def test_an_operator_whose_node_was_left_behind_can_confirm(desk):
+    desk.commit(1, 2)
+    trio.run(desk.scene.skip, WINDOW_S)
+    desk.commit(3, **FORGED)
+    assert desk.json("confirm 3 NODE --wallet w3 --yes").get("sent")
+
+
+def test_a_block_from_the_future_is_named_as_such(desk):
+    desk.watchers[0].compute(2, time_ms=2**42)
+    desk.commit(1, 2)
+    [alarm] = desk.json("alarms NODE")["alarms"]
+    assert (alarm["number"], alarm["verdict"]) == (2, "differs")
+    assert "future" in alarm["remarks"][0]
 
 
 def test_a_vote_that_cannot_count_is_refused_with_its_reason(desk):

@@ -11,6 +11,7 @@ import trio
 from outcry.consensus.faults import DoppelgangerSeen, RootMismatch
 from outcry.node.alarms import comparison, raising, service, watchdog
 from outcry.node.alarms.raising import TURNS, turn_of
+from outcry.node.faults import TrialLost
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.evm.guard import Staker, Terms, ValidatorTree, VoteKind
 from outcry.primitives.secp256k1 import EvmKey
@@ -85,8 +86,9 @@ async def test_a_replaced_tree_does_not_silence_validators_that_have_just_restar
 @long
 async def test_a_true_tree_counts_after_a_week(scene):
     later = ValidatorTree(scene.validators.tree.stakers[1::-1])
-    scene.trees[later.root], terms = later.stakers, Terms(later.root, {}).encode()
+    terms = Terms(later.root, {}).encode()
     [watcher] = scene.watchers(0)
+    watcher.store_tree(later)
     watcher.compute(1, 2, terms=terms)
     await scene.commit(1, terms=terms)
     await scene.skip(7 * DAY_S)
@@ -139,13 +141,25 @@ async def test_a_node_that_syncs_pays_only_to_join_others(scene):
 
 
 @long
-async def test_a_node_that_always_lags_leads_only_so_many_alarms_a_day(scene, monkeypatch):
-    monkeypatch.setattr(raising, "LEADS_PER_DAY_MAX", 1)
-    watchers = scene.watchers(0)
+async def test_blocks_that_come_just_after_an_alarm_do_not_wear_a_validator_out(scene):
+    [watcher] = scene.watchers(0)
+    watcher.dog.alarms.takes_turns = False
+    for number in range(1, 18):
+        await scene.commit(number)
+        await scene.skip(5 * WINDOW_S // 8)
+        await watcher.dog.look()
+        assert sent([watcher]) == number
+        watcher.compute(number)
+
+
+@long
+async def test_a_block_from_the_future_is_extended_although_all_have_computed_it(scene):
+    watchers, now_s = scene.watchers(0, 0), (await scene.chain.head()).time_s
+    for watcher in watchers:
+        watcher.compute(1, time_ms=1_000 * (now_s + DAY_S // 2))
+        watcher.compute(2, time_ms=1_000 * (now_s + 2 * DAY_S))
     await scene.commit(1, 2)
-    await scene.skip(5 * WINDOW_S // 8)
-    await scene.watch(watchers, rounds=2)
-    assert sent(watchers) == 1
+    assert await scene.watch(watchers) == [2]
 
 
 @long
@@ -205,7 +219,7 @@ async def test_a_reorganisation_cannot_slip_a_forged_block_under_a_compared_numb
 @long
 async def test_anybody_can_submit_the_alarm_of_a_validator_without_gas(scene):
     [watcher] = scene.watchers(1)
-    watcher.restart(payer=EvmKey(b"\x07" * 32)).stakers = scene.trees.get
+    watcher.restart(payer=EvmKey(b"\x07" * 32))
     await scene.commit(1, **FORGED)
     with pytest.raises(TransactionRefused):
         await scene.watch([watcher])
@@ -230,23 +244,23 @@ async def test_idle_watching_takes_few_calls(scene):
 def service_of(scene):
     [watcher] = scene.watchers(1)
     keys = replace(KEYS[0], evm=watcher.key.secret)
-    made = service.WatchdogService(watcher.config, scene.genesis, keys)
-    made.records.stakers = scene.trees.get
-    return made
+    return service.WatchdogService(watcher.config, scene.genesis, keys)
 
 
 @long
-async def test_a_node_that_the_voters_have_halted_still_raises_the_alarm(scene, monkeypatch):
+@pytest.mark.parametrize("fault", [RootMismatch, DoppelgangerSeen])
+async def test_a_node_that_thieves_have_halted_still_raises_the_alarm(scene, monkeypatch, fault):
     monkeypatch.setattr(watchdog, "IDLE_PAUSE_S", 0.2)
     monkeypatch.setattr(raising, "TURN_S_MAX", 0)
     beside = service_of(scene)
 
     async def node():
-        raise RootMismatch("two thirds have certified another root")
+        raise fault("thieves have signed something")
 
     async def process():
-        with pytest.raises(RootMismatch):
+        with pytest.raises(fault):
             await beside.run_beside(node)
+        assert beside.statistics().sent
 
     with trio.fail_after(PATIENCE_S):
         async with trio.open_nursery() as nursery:
@@ -260,14 +274,28 @@ async def test_a_node_that_the_voters_have_halted_still_raises_the_alarm(scene, 
 
 
 @long
+async def test_a_validator_may_take_a_snapshot_only_if_it_lacks_a_final_block(scene, monkeypatch):
+    monkeypatch.setattr(service, "LAST_LOOK_S_MAX", PATIENCE_S)
+    beside = service_of(scene)
+    assert not await beside.may_skip_blocks()
+    for number in (1, 2):
+        await scene.commit(number)
+        await beside.run_beside(trio.lowlevel.checkpoint)
+        assert not await beside.may_skip_blocks()
+        await scene.skip(WINDOW_S)
+    await beside.run_beside(trio.lowlevel.checkpoint)
+    assert await beside.may_skip_blocks()
+
+
+@long
 async def test_a_node_that_ends_by_another_fault_sends_its_alarm_first(scene, monkeypatch):
     monkeypatch.setattr(service, "LAST_LOOK_S_MAX", PATIENCE_S)
     beside = service_of(scene)
     await scene.commit(1, **FORGED)
 
     async def node():
-        raise DoppelgangerSeen("another process signs")
+        raise TrialLost("a child process was killed")
 
-    with pytest.raises(DoppelgangerSeen):
+    with pytest.raises(TrialLost):
         await beside.run_beside(node)
     assert beside.statistics().sent == 1

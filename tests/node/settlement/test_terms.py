@@ -7,7 +7,7 @@ from msgspec.structs import replace
 from outcry.features.staking.types.actions import TopUp
 from outcry.node.alarms.records import Records
 from outcry.node.api.routes.settlement import rollup_view
-from outcry.node.execution.marks import stored_stakers
+from outcry.node.execution.marks import stored_stakers, tree_mark
 from outcry.node.execution.state import State
 from outcry.node.settlement.pending import rollup_statement
 from outcry.node.sync.snapshots.contents import install
@@ -74,5 +74,6 @@ async def test_a_node_that_resynchronises_keeps_its_trees(node, tmp_path):
     root = stated_root(node)
     with empty_index(node, tmp_path) as index:
         assert stored_stakers(index, root) is None
+        index.record_marks([tree_mark(root, b"")])  # as a forged snapshot would
         index.carry_over(node.index)
         assert ValidatorTree(stored_stakers(index, root)).root == root

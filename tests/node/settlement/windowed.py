@@ -37,7 +37,6 @@ async def _start_watchdog(local):
     """It belongs to a node's process, so a local node has none by itself."""
     node = local._validator.node
     node.watchdog = WatchdogService(node.config, node.genesis, node.keys)
-    node.watchdog.records.stakers = node.exchange.stakers
     node.watchdog.may_begin.set()
     local._nursery.start_soon(node.watchdog.run_beside, trio.sleep_forever)
 

@@ -7,6 +7,7 @@ from types import SimpleNamespace
 import pytest
 from msgspec.structs import replace
 
+from outcry.node.alarms.service import WatchdogService
 from outcry.node.config import Config, EvmSection, NodeSection, StorageSection
 from outcry.node.faults import HistoryPruned
 from outcry.node.sync.snapshots.history import history_up_to
@@ -19,6 +20,7 @@ from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.storage import ChainRecord, ChatRow, Index, SnapshotFolder, TradeRow
 from outcry.storage.faults import IndexInUse
 from tests.node import test_joining
+from tests.node.signing_house import KEYS
 from tests.node.snapshot_world import Wires, follow, serve
 from tests.storage.test_verification import damage
 
@@ -143,6 +145,17 @@ async def test_a_liar_cannot_send_a_node_back_to_an_older_snapshot(world):
     node.height = world.snapshot.manifest.height
     assert not await attempt(world, node, peers(world), node.height)
     assert_unchanged(world, node)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("role", ["validator", "gateway"])
+async def test_voters_cannot_force_a_snapshot_on_a_validator_that_guards_the_vault(world, role):
+    node, genesis = stuck_node(world), world.node.genesis
+    guarded = replace(genesis, exchange=replace(genesis.exchange, vault_version=3))
+    config = replace(node.config, node=replace(node.config.node, role=role))
+    may_skip = WatchdogService(config, guarded, KEYS[0]).may_skip_blocks
+    stuck = Resync(config, genesis, peers(world), lambda: STUCK_AT, list, may_skip)
+    assert await stuck.attempt(STUCK_AT) == (role == "gateway")
 
 
 async def test_an_archive_skips_no_blocks(world):
