@@ -39,11 +39,9 @@ class Rewards:
         context.touched.update((self.reserve, self.pool))
         self.since_ms: int | None = None
 
-    def pay(
-        self, weights: Sequence[WeightInput], time_ms: int, supply: int | None = None
-    ) -> tuple[int, list[int]]:
+    def pay(self, weights: Sequence[WeightInput], time_ms: int) -> tuple[int, list[int]]:
         """Pay an epoch: (stake tokens emitted, fees paid by token)."""
-        units = self.emit(time_ms, supply)
+        units = self.emit(time_ms)
         emitted = self._split(self.reserve, self._genesis.token, units, weights, EMISSION)
         fees = [
             self._split(self.pool, number, wallet.free, weights, FEES)
@@ -51,17 +49,16 @@ class Rewards:
         ]
         return emitted, fees
 
-    def emit(self, time_ms: int, supply: int | None = None) -> int:
+    def emit(self, time_ms: int) -> int:
         """Return the units that the reserve owes up to `time_ms`, and begin the next period.
 
-        `supply` are the units of the stake token in the exchange outside the reserve. Emitted is
+        The supply is all units of the stake token in the exchange outside the reserve. Emitted is
         supply x inflation x elapsed / year, rounded down, or all that the reserve still has. So a
         unit of the stake token must be far less than what an operator earns in an epoch.
         """
         token = self._genesis.token
         reserve = self.reserve.wallets[token].free
-        if supply is None:
-            supply = self._context.supply[token] - reserve
+        supply = self._context.supply[token] - reserve
         elapsed = 0 if self.since_ms is None else time_ms - self.since_ms
         self.since_ms = time_ms
         return min(reserve, supply * self._genesis.inflation_ppm * elapsed // (YEAR_MS * PPM))
