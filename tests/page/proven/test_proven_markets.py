@@ -3,8 +3,11 @@
 import hashlib
 import subprocess
 import sys
+from unittest.mock import patch
 
 import pytest
+from eth_abi import encode
+from eth_utils import keccak
 from msgspec.structs import replace
 from playwright.sync_api import expect
 
@@ -86,6 +89,18 @@ def falsify(page, path, change):
     page.route(lambda url: url.partition("?")[0].endswith(path), answer)
 
 
+def first_version(wallet):
+    """A context in which the wallet shows a factory of version 1, which made seven contracts."""
+    ask, selector = wallet.chain, "0x" + keccak(b"hashes()")[:4].hex()
+
+    def answer(method, *params):
+        if method == "eth_call" and params[0].get("data") == selector:
+            return "0x" + encode(["bytes32[]"], [[bytes(32)] * 7]).hex()
+        return ask(method, *params)
+
+    return patch.object(wallet, "chain", answer)
+
+
 def buy(page, size, price):
     form = Form(page).element
     show(page, "Orders")
@@ -105,6 +120,7 @@ def test_a_trader_moves_money_trades_and_learns_of_a_revert(node, cluster, sign_
     expect(page.get_by_text("could steal your key")).to_be_visible()
     refuse_false_answers(page)
     move_in(page)
+    save_exit_key(page)
     compare_views(page)
     trade(node, page)
     revert(node, page)
@@ -191,8 +207,9 @@ def refuse_false_answers(page):
     page.unroute_all(behavior="wait")
 
     page.route("**/exit-key*", lambda route: route.fulfill(body=b"another key"), times=1)
-    press(move, "Move to the proven ledger")
-    expect(move.get_by_role("alert")).to_contain_text("not the one that the chain names")
+    with first_version(page.wallet):
+        press(move, "Move to the proven ledger")
+        expect(move.get_by_role("alert")).to_contain_text("not the one that the chain names")
 
     falsify(page, "/v1/proven", lambda body: body["operated"]["tokens"].reverse())
     expect(move.locator("option")).to_have_text(["USD", "XOM"])
@@ -210,8 +227,9 @@ def move_in(page):
     page.route("**/withdrawals?*", lambda route: route.fulfill(json={"withdrawals": []}))
     with page.expect_download() as download:
         press(move, "Move to the proven ledger")
-    saved = hashlib.sha256(download.value.path().read_bytes()).digest()
-    assert saved == development_state_keys().exit.file
+    state = page.evaluate("fetch('v1/proven').then((it) => it.json())")["operated"]
+    command = f"outcry state exit --contract {state['contract']} --state {state['state']} "
+    assert download.value.path().read_text().startswith(command)
     expect(page.locator(".available")).to_contain_text("In the signed ledger 300.00 USD")
     page.reload()
     page.unroute_all(behavior="ignoreErrors")
@@ -233,6 +251,14 @@ def move_in(page):
     press(move, "Close")
     expect_free(page, "Proven", "USD", "200")
     assert wallet.asked() == [UNLOCK, SEND, SEND]
+
+
+def save_exit_key(page):
+    show(page, "Exit")
+    with first_version(page.wallet), page.expect_download() as download:
+        press(page, "Save the exit file")
+    saved = hashlib.sha256(download.value.path().read_bytes()).digest()
+    assert saved == development_state_keys().exit.file
 
 
 def compare_views(page):

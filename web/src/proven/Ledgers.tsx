@@ -8,7 +8,7 @@ import { Card } from "../ui/Report.tsx";
 import { type Column, Table } from "../ui/Table.tsx";
 import { balanceOf } from "./accounts.ts";
 import { Form } from "./controls.tsx";
-import { saveExitKey } from "./exit.ts";
+import { saveExitFile } from "./exit.ts";
 import { t } from "./texts.ts";
 
 export function Ledgers({ tokens, accounts }: { tokens: Token[]; accounts: ProvenAccountView[] }) {
@@ -46,7 +46,7 @@ export function Ledgers({ tokens, accounts }: { tokens: Token[]; accounts: Prove
 }
 
 export function Guarantee() {
-  const button = trader.value && <Form action={t("proven.exit.save")} onSubmit={saveExitKey} />;
+  const button = trader.value && <Form action={t("proven.exit.save")} onSubmit={saveExitFile} />;
   return (
     <Card title={t("proven.limits")} columns={3} beside={button}>
       <p>{t("proven.orders.about")}</p>

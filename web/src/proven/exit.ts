@@ -8,11 +8,17 @@ import { t } from "./texts.ts";
 
 const DOWNLOAD_MS_MAX = 60_000; // it has megabytes; longer: the next node is asked
 
-/** Download the exit's proving key, if it is the chain's. The file's name says where the state is. */
-export async function saveExitKey(owner = presentOwner()): Promise<void> {
+/** Download the exit's command, or its proving key if it needs one. The name locates the state. */
+export async function saveExitFile(owner = presentOwner()): Promise<void> {
   await enterChain(owner);
   const contract = await contractOf(owner);
+  const { address, state } = contract;
+  const name = `exit-${address}-${state}`;
+  if (!(await contract.needsExitKey())) {
+    download(`${name}.txt`, `outcry state exit --contract ${address} --state ${state} --evm URL\n`);
+    return;
+  }
   const file = await api.bytes("/v1/proven/exit-key", {}, DOWNLOAD_MS_MAX);
   if (!(await contract.isExitKey(file))) throw new Error(t("proven.exit.other"));
-  download(`exit-${contract.address}-${contract.state}.key`, new Blob([file.slice()]));
+  download(`${name}.key`, new Blob([file.slice()]));
 }

@@ -14,7 +14,7 @@ import { drawing } from "../orders/margin/backing.ts";
 import { carryOutAll } from "../orders/sending.ts";
 import { executeAs } from "../shop/payer.ts";
 import { readAccounts } from "./accounts.ts";
-import { saveExitKey } from "./exit.ts";
+import { saveExitFile } from "./exit.ts";
 import { advanceMove, beginMove, forgetMove, type Move } from "./moves.ts";
 import { contractOf, sign, unlockKeys } from "./signing.ts";
 import { FEE_PPM_MAX, type ProvenToken, readTerms } from "./terms.ts";
@@ -98,7 +98,7 @@ async function prepareDeposit(owner: Owner, { token }: Move): Promise<void> {
   }
   if ((await readAccounts(owner.account)).length > 0) return;
   await unlockKeys(owner);
-  await saveExitKey(owner);
+  await saveExitFile(owner);
 }
 
 async function leaveProven(owner: Owner, draft: Move, most: bigint): Promise<void> {

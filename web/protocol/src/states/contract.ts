@@ -13,6 +13,7 @@ import { isCoin } from "../vault/vault.ts";
 import { type StateLocation, stateDomain } from "./location.ts";
 
 const SEARCHED_ACCOUNTS_MAX = 256; // an older one that is still unconfirmed is not found
+const FIRST_VERSION_CONTRACTS = 7; // that its factory has created
 
 const STATES = {
   open: AbiFunction.from("function open(uint256, uint256, uint256, uint256)"),
@@ -26,6 +27,8 @@ const STATES = {
   verifier: AbiFunction.from("function VERIFIER() returns (address)"),
 };
 const REGISTERED = AbiFunction.from("function token(uint256) returns (address, uint256)");
+const FACTORY = AbiFunction.from("function FACTORY() returns (address)");
+const CREATED = AbiFunction.from("function hashes() returns (bytes32[])");
 const FILES = AbiFunction.from("function FILES(uint256) returns (bytes32)");
 const CEREMONY = AbiFunction.from("function CEREMONY() returns (uint256)");
 const PAID = AbiEvent.from(
@@ -80,6 +83,13 @@ export class StateContract {
   /** Whether the keys name a ceremony. Otherwise anybody can forge proofs. */
   async hasCeremony(): Promise<boolean> {
     return (await view(this.chain, await this.#verifier(), CEREMONY)) !== 0n;
+  }
+
+  /** Whether the contracts are of version 1, whose exits take a proof instead of a Merkle path. */
+  async needsExitKey(): Promise<boolean> {
+    const registry = await view(this.chain, this.address, STATES.registry);
+    const factory = await view(this.chain, registry, FACTORY);
+    return (await view(this.chain, factory, CREATED)).length === FIRST_VERSION_CONTRACTS;
   }
 
   /** Whether a file is the exit's proving key that the chain names. */
