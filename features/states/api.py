@@ -5,7 +5,7 @@
     GET  /v1/markets/{symbol}/book                       StateBookView
     GET  /v1/accounts/{account}                          StateAccountView
     GET  /v1/accounts/{account}/orders/{fence}/{number}  StateOrderView
-    GET  /v1/exit-key                                    the file of the exit's proving key
+    GET  /v1/exit-key                                    the exit's proving key, for version 1
     GET  /v1/snapshot                                    the file from which wallets begin
     POST /v1/orders         SignedStateOrder             StateOrderView
     POST /v1/cancellations  StateCancellation            StateOrderView

@@ -14,7 +14,8 @@ from outcry.features.proven.cli.operators.contracts import open_quorum
 from outcry.features.proven.service.settings import ProvenSection
 from outcry.features.proven.types.queries import STATUS
 from outcry.features.states.lib.keys import has_key
-from outcry.features.states.types.keys import StateKeys, development_circuits
+from outcry.features.states.settlement.deployment import StatesDeployment
+from outcry.features.states.types.keys import development_circuits
 from outcry.node.config import Config
 from outcry.primitives.runtime.installing import install_advice
 from outcry.settlement import ChainFault
@@ -49,14 +50,14 @@ def _check_state(config: Config, genesis: NetworkGenesis, url: str) -> Iterator[
         tokens = [one.token for one in state.tokens]
         quorum.check(parse_address(state.blocks), tokens, state.block_slots)
     yield ok("proven", f"state {state.state} has this release's contracts, and fits its terms")
-    yield check_keys(config, quorum.chain.plan.keys)
+    yield check_keys(config, quorum.chain.deployment)
 
 
-def check_keys(config: Config, keys: StateKeys) -> Finding:
-    """Whether the node has the exit's proving key for traders, and those that its provers need."""
+def check_keys(config: Config, deployment: StatesDeployment) -> Finding:
+    """Whether the node has the proving keys that its provers and its traders need."""
     settings = config.section(ProvenSection)
-    is_prover = config.node.role == "validator" and (settings.provers or settings.dask)
-    for key in keys.each if is_prover else [keys.exit]:
+    is_prover = config.node.role == "validator" and bool(settings.provers or settings.dask)
+    for key in deployment.needed_keys(is_prover=is_prover):
         if key in development_circuits() or has_key(key):
             continue
         if not (settings.keys and has_key(key, config.path(settings.keys) / key.file_name)):

@@ -16,8 +16,9 @@ from outcry.features.states.lib.provers import open_provers
 from outcry.features.states.operator.operator import OperatorSettings, StateOperator
 from outcry.features.states.operator.server import OperatorApi
 from outcry.features.states.operator.terms import devnet_terms, read_terms
+from outcry.features.states.settlement.deployment import StatesDeployment
 from outcry.features.states.settlement.state import StateContract
-from outcry.features.states.types.keys import StateKeys
+from outcry.features.states.types.keys import StatementKey
 from outcry.node.api.proxies import Proxies
 from outcry.node.api.server import open_port
 from outcry.node.config import ApiSection, split_listen
@@ -40,7 +41,7 @@ def operate(options: "RunOptions") -> None:
         terms = read_terms(options.terms, len(tokens)) if options.terms else devnet_terms(tokens)
         with StateOperator(state, EvmKey(secret), terms, settings, _say) as operator:
             try:
-                run(partial(_serve, operator, options, api, state.chain.plan.keys))
+                run(partial(_serve, operator, options, api, state.chain.deployment))
             except KeyboardInterrupt:
                 pass
             finally:
@@ -72,19 +73,21 @@ def _settings(options: "RunOptions", state: StateContract) -> OperatorSettings:
 
 
 async def _serve(
-    operator: StateOperator, options: "RunOptions", api: ApiSection, keys: StateKeys
+    operator: StateOperator, options: "RunOptions", api: ApiSection, deployment: StatesDeployment
 ) -> None:
+    keys = deployment.plan.keys
     async with AsyncExitStack() as stack:
         try:
             port = await stack.enter_async_context(open_port(*split_listen(api.listen)))
         except PortTaken as fault:
             raise typer.BadParameter(f"{fault.told()[0]}; change --listen") from None
-        await _get_keys(options, keys)
+        await _get_keys(options, deployment.needed_keys(is_prover=True))
         opening = open_provers(keys, processes=options.provers, dask=options.dask)
         provers, proxies = await stack.enter_async_context(opening), Proxies(api.proxies)
         with progress("reading the state"):
             await operator.start()
-        application = OperatorApi(operator, key_path(keys.exit).read_bytes(), proxies)
+        exit_key = key_path(keys.exit).read_bytes() if deployment.needs_exit_key else b""
+        application = OperatorApi(operator, exit_key, proxies)
         if options.as_json:
             print_json_line({"url": port.url})
         else:
@@ -94,8 +97,8 @@ async def _serve(
             await operator.run(provers)
 
 
-async def _get_keys(options: "RunOptions", keys: StateKeys) -> None:
-    for key in (key for key in keys.each if not has_key(key)):
+async def _get_keys(options: "RunOptions", keys: list[StatementKey]) -> None:
+    for key in (key for key in keys if not has_key(key)):
         with counted(f"preparing {key.file_name}", DERIVING_STEPS) as count:
             if options.keys:
                 keep_key(key, options.keys / key.file_name)

@@ -42,7 +42,7 @@ T = TypeVar("T")
 
 
 class OperatorApi:
-    """The routes of `states.api`, with the file of the exit's proving key."""
+    """The routes of `states.api`, with the exit's proving key if the contracts need one."""
 
     def __init__(self, operator: StateOperator, exit_key: bytes, proxies: Proxies) -> None:
         self._operator, self._exit_key, self._proxies = operator, exit_key, proxies
@@ -81,6 +81,8 @@ class OperatorApi:
                 return desk.order(_field("account", account), rank)
             case "GET", "v1", "exit-key":
                 self._spend(request, KEY_REQUESTS)
+                if not self._exit_key:
+                    raise NotFound("this state needs no key for an exit; run outcry state exit")
                 return Response(self._exit_key, media_type=_BYTES)
             case "GET", "v1", "snapshot":
                 self._spend(request, SNAPSHOT_REQUESTS)

@@ -96,6 +96,12 @@ class StatesDeployment(msgspec.Struct, frozen=True):
         """Whether an exit takes a proof, and so a proving key."""
         return self.version == 1
 
+    def needed_keys(self, *, is_prover: bool) -> list[StatementKey]:
+        """The proving keys that an operator or node must have, to serve or to prove with."""
+        keys = self.plan.keys
+        served = [keys.exit] if self.needs_exit_key else []
+        return [*served, *keys.pieces.values()] if is_prover else served
+
     def address(self, name: str = "States") -> bytes:
         """The address of one of the contracts."""
         return bytes.fromhex(address_created(self.factory, 1 + CREATED.index(name))[2:])

@@ -76,6 +76,7 @@ class StateOperation:
         self._missing_s = math.inf  # since when the chain lacks a final block
         self._divergence = DivergenceWatch()
         self.provers = ValidatorProvers(node.config, quorum.chain.plan.keys, health)
+        self.needs_exit_key = quorum.chain.deployment.needs_exit_key
         self.head: HeadView | None = None
         self.has_fit_terms = False
 
@@ -92,7 +93,7 @@ class StateOperation:
         node, chain, location = self._node, self._quorum.chain, self._ledger.terms.location
         assert node.anchor is not None, "the service runs only with a chain"
         chain.share_sender(node.anchor.chain.sender)
-        if not chain.plan.has_development_keys:
+        if self.needs_exit_key and not chain.plan.has_development_keys:
             with suppress(LocalFault):  # cache it now: a successor's keys may replace the file
                 await self.provers.exit_key()
         if self._ledger.is_abandoned:

@@ -109,12 +109,13 @@ class ProvenDuties(Service):
         with trio.move_on_after(CHECKING_S_MAX):
             while not (self._operation or self._health.troubles):
                 await trio.sleep(CHECKING_POLL_S)
-        if self._operation is None or not self._operation.has_fit_terms:
+        if (operation := self._operation) is None or not operation.has_fit_terms:
             raise ExitKeyNotServed("this node has not verified the contracts; use another one")
         try:
-            content = await self._operation.provers.exit_key()
+            content = await operation.provers.exit_key()
         except LocalFault as fault:
-            self._health.fail(self.exit_key, fault)
+            if operation.needs_exit_key:
+                self._health.fail(self.exit_key, fault)
             raise ExitKeyNotServed(f"this node lacks the exit's key ({fault.code})") from None
         self._health.clear(self.exit_key)
         return content

@@ -17,6 +17,7 @@ from outcry.features.proven.cli.operators.terms_file import TermsFile, TermsFile
 from outcry.features.proven.types.actions import OperateState
 from outcry.features.proven.types.queries import STATUS
 from outcry.features.proven.types.terms import provers_address
+from outcry.features.states.settlement.deployment import StatesDeployment, StatesPlan
 from outcry.features.states.types.keys import development_state_keys
 from outcry.node.config import load_config
 from outcry.settlement import dev_key
@@ -139,7 +140,14 @@ def test_the_doctor_finds_a_missing_or_damaged_key(node, tmp_path):
     (tmp_path / "k").mkdir()
     for content, state in (b"damaged", "fail"), (b"key", "ok"):
         (tmp_path / "k" / keys.large.file_name).write_bytes(content)
-        assert check_keys(config, keys).state == state
+        assert check_keys(config, deployed(keys, 2)).state == state
+    keys = replace(keys, exit=replace(keys.exit, file=sha256(b"lost").digest()))
+    assert "exit.key is missing" in check_keys(config, deployed(keys, 1)).what
+    assert check_keys(config, deployed(keys, 2)).state == "ok"
+
+
+def deployed(keys, version):
+    return StatesDeployment(1, bytes(20), 0, StatesPlan(keys, bytes(20), 0, 0, 0, 0, 0), version)
 
 
 def test_motions_that_differ_only_in_a_size_read_differently(node):
