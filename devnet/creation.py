@@ -225,7 +225,9 @@ def _network_file(plan: Plan, founders: list[NodeState]) -> NetworkFile:
         fee_account=checksum_address(EvmKey(FEE_SECRET).address),
         tokens=[_token_section(token, plan) for token in TOKENS],
         markets=[_market_section(market) for market in plan.markets],
-        staking=StakingSection(staked.symbol, _amount(STAKE_MIN_UNITS, staked), seats=seats),
+        staking=StakingSection(
+            staked.symbol, _amount(STAKE_MIN_UNITS, staked), seats=seats, day_s=plan.day_s
+        ),
         founders=[
             FounderSection(
                 keys=node.name,

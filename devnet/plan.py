@@ -1,7 +1,7 @@
 """The plan of a new cluster."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from outcry.devnet.markets import STANDARD
 from outcry.exchange.protocol import NEWEST
@@ -32,7 +32,8 @@ class Plan:
     It has `seats` for so many voters, and at least one for each of its `validators`.
 
     A rollup block is final after `window_s`, from which the guard's times follow. The vault has
-    this `vault_version`, or the second if the protocol is too old for it.
+    this `vault_version`, or the second if the protocol is too old for it. With a `day_s`,
+    allowances and changes of the validator set follow the rules of a real network.
     """
 
     validators: int = 5
@@ -53,3 +54,9 @@ class Plan:
     seats: int = LEGACY_VALIDATORS_MAX  # released programs can read no other number
     window_s: int = 0
     vault_version: int = GUARDED_VERSION
+    day_s: int | None = None
+
+    def with_window(self, window_s: int) -> "Plan":
+        """This plan with a window and, unless that is 0, allowances that a trader can exceed."""
+        day_s = min(self.epoch_ms // 1_000, DAY_S) if window_s else None
+        return replace(self, window_s=window_s, day_s=day_s)

@@ -217,7 +217,7 @@ def up(
     with _stopped_unless(cluster, keep=detach):
         plan = _plan(validators, gateways, traders, evm, epoch_seconds * 1_000, markets or ())
         plan = replace(plan, funding_ms=funding_s * 1_000, has_outside_pools=True, seats=seats)
-        plan = replace(plan, silence_s=silence_s, deadline_s=deadline_s, window_s=window_s)
+        plan = replace(plan, silence_s=silence_s, deadline_s=deadline_s).with_window(window_s)
         plan = replace(plan, has_chains=has_chains)
         if is_aged:
             _prepare_aged(cluster, plan)
