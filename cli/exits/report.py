@@ -59,7 +59,7 @@ class ExitReport:
             print_payments(self._request.wallet.address, ["amount>", "token", "from"], rows)
         lines = list(self._lines())
         ending = "nothing is left to take out" if rows else "the vault owes nothing to this wallet"
-        for line in lines or [ending]:
+        for line in [*self._run.losses.for_people(), *(lines or [ending])]:
             typer.echo(harmless(line))
         if self._is_dry and self._run.standing.is_due:
             typer.echo("without --dry-run, this stops the exchange permanently, for all users")
@@ -67,7 +67,6 @@ class ExitReport:
     def _lines(self) -> Iterator[str]:
         for holdings in self._request.holdings:
             yield from holdings.for_people()
-        yield from self._run.losses.for_people()
         yield from self._next_steps()
         if self._dust:
             skipped = payments_text(len(self._dust))

@@ -296,7 +296,7 @@ def withdrawals(options: OwnerOptions, dust: DustOption = False) -> None:
     from outcry.client import text
     from outcry.primitives.secp256k1 import checksum_address
 
-    async def work(trader: "Trader") -> tuple[list[dict[str, Any]], int]:
+    async def work(trader: "Trader") -> tuple[list[dict[str, Any]], int, bool]:
         tokens = trader.known_tokens
         found = [
             {
@@ -318,9 +318,12 @@ def withdrawals(options: OwnerOptions, dust: DustOption = False) -> None:
                 reverse=True,
             )
         ]
-        return found, sum(held.waiting_withdrawals for held in await trader.accounts())
+        waiting = sum(held.waiting_withdrawals for held in await trader.accounts())
+        return found, waiting, (await trader.status()).evm.stopped
 
-    rows, waiting = as_trader(options, work)
+    rows, waiting, has_ended = as_trader(options, work)
+    if has_ended:
+        say("the exchange has ended; to take out all that is unpaid, run: outcry exit")
     if options.as_json:
         print_json({"withdrawals": rows, "waiting": waiting})
         return
@@ -328,7 +331,11 @@ def withdrawals(options: OwnerOptions, dust: DustOption = False) -> None:
         typer.echo(f"{waiting} more wait for a rollup block")
     if rows:
         shown = [
-            [*list(row.values())[:-2], _state_text(row["state"], row["final_ms"])] for row in rows
+            [
+                *list(row.values())[:-2],
+                _state_text(row["state"], row["final_ms"], has_ended=has_ended),
+            ]
+            for row in rows
         ]
         print_table(
             "withdrawals", ["amount>", "token", "fee>", "rollup>", "index>", "to", "state"], shown
@@ -337,7 +344,9 @@ def withdrawals(options: OwnerOptions, dust: DustOption = False) -> None:
         typer.echo("no withdrawals yet; to make one: outcry withdraw")
 
 
-def _state_text(state: str, final_ms: int | None) -> str:
+def _state_text(state: str, final_ms: int | None, *, has_ended: bool) -> str:
+    if state == "signed" and has_ended:
+        return "undone: see outcry exit"
     if state == "committed" and final_ms:
         return f"committed: waits until about {instant(final_ms)}"
     return _WITHDRAWAL_STATES[state]

@@ -97,7 +97,7 @@ def alarms(
         return
     for alarm in result["alarms"]:
         _print_alarm(alarm)
-    if not result["alarms"]:
+    if not (result["alarms"] or result["disputed"]):
         typer.echo("no open alarm: the node has computed all rollup blocks that are not final")
     if target is not None:
         typer.echo(f"wrote {target}, with the fingerprint {result['fingerprint']}")
@@ -198,8 +198,12 @@ def _request(number: int, options: VoteOptions) -> "VoteRequest":
     if options.target is None and not options.unsigned:
         raise typer.BadParameter("with --request, name a file for the signed vote with --output")
     request = load(VoteRequest, options.request)
-    if request.number != number or request.verdict not in _VERDICTS:
-        raise VoteFileInvalid(f"{options.request} is no request about rollup block {number}")
+    if request.number != number:
+        raise VoteFileInvalid(
+            f"{options.request} is about rollup block {request.number}, not {number}"
+        )
+    if request.verdict not in _VERDICTS:
+        raise VoteFileInvalid(f"{options.request} has an unknown verdict")
     return request
 
 
@@ -232,7 +236,7 @@ def submit(
         opened = open_wallet(wallet)
         with progress("sending the votes"):
             result = send(exits, rpc, opened, lambda chain: submission.submit(chain, votes))
-    done = f"{len(votes) - len(result['refused'])} of {len(votes)} files are valid"
+    done = f"{len(votes) - len(result['refused'])} of {len(votes)} files were accepted"
     _finish(result, done, as_json=as_json)
 
 

@@ -173,6 +173,7 @@ def test_a_loss_is_forecast_and_reported_and_later_deductions_are_collected(scen
     assert "0.0589" in scene.outcry("exit").out
     assert scene.held(ANN.account) == 1_000 + 59_000 * 97 // 98
     assert scene.run("exit")["payments"] == []
+    assert "owes nothing" in scene.outcry("exit").out
 
 
 def test_anybody_charges_receivers_and_later_sends_their_exits(scene):

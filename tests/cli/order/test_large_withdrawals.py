@@ -7,6 +7,8 @@ import pytest
 from outcry.cli.output import instant
 from outcry.client import Wallet
 from outcry.client.synchronous import Trader
+from outcry.devnet.cluster import Cluster
+from outcry.devnet.membership import operator_wallet
 from tests.node.settlement.windowed import (
     INSTANT_DOLLARS,
     LARGE_DOLLARS,
@@ -79,3 +81,22 @@ def test_an_owner_claims_from_the_allowance_and_the_rest_after_the_window(tmp_pa
             wait_for(node, trader, "paid", "committed")
             skip_on_chain(node, WINDOW_S)
             assert len(trader.receive(2)) == 2
+
+
+def test_a_withdrawal_of_a_dropped_rollup_block_is_shown_as_undone(outcry, tmp_path):
+    with windowed_node(tmp_path / "net") as node:
+        wallet, cluster = node.wallet(USD=RICH_DOLLARS), Cluster(tmp_path / "net")
+        wallet.save("owner.json", "secret", light=True)
+        operator_wallet(cluster, "v0").save("outcry-wallet.json", "secret", light=True)
+        config = str(cluster.layout.node("v0") / "config.toml")
+        with Trader.connect(node.url, wallet) as trader:
+            trader.confirm(trader.withdraw("USD", LARGE_DOLLARS))
+            wait_for(node, trader, "committed")
+            number = str(trader.withdrawals()[0].rollup)
+            done = outcry("settlement", "confirm", number, "--config", config, "--yes")
+            assert "has ended" in done.out, done.err
+            wait_for(node, trader, "signed")
+            wait_until(lambda: trader.status().evm.stopped)
+        shown = outcry("wallet", "withdrawals", "--node", node.url, "--wallet", "owner.json")
+        assert "undone" in shown.out
+        assert "outcry exit" in shown.err

@@ -87,6 +87,8 @@ def test_operators_see_a_theft_and_end_the_exchange_from_cold_wallets(desk, monk
     result = desk.json("submit s0 bad s1 s2 s3 CHAIN --wallet stranger")
     assert (len(result["sent"]), [*result["refused"]], result["disputed"]) == (2, ["bad"], 1)
     assert RollupNotOpen.code in desk("decline 1 NODE").err
+    assert desk("alarms NODE").out.startswith("the exchange has ended")
+    assert "block 1, not 2" in desk("confirm 2 --request request --output other").err
 
 
 def test_an_unsigned_confirmation_counts_only_from_the_operator_itself(desk):
