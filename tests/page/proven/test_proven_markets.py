@@ -259,6 +259,7 @@ def save_exit_key(page):
         press(page, "Save the exit file")
     saved = hashlib.sha256(download.value.path().read_bytes()).digest()
     assert saved == development_state_keys().exit.file
+    show(page, "Balances")
 
 
 def compare_views(page):

@@ -35,20 +35,22 @@ def running(world, folder):
             process.kill()
 
 
-@pytest.fixture(autouse=True)
-def operator_files(world, tmp_path, monkeypatch):
+def write_files(world, tmp_path, monkeypatch):
     monkeypatch.setenv("OUTCRY_PASSPHRASE", "secret")
     Wallet(world.operator.secret, bytes(32)).save(tmp_path / "wallet", "secret", light=True)
     (tmp_path / "terms.toml").write_text("markets = []\nfee_units = [5]")
 
 
-@pytest.mark.parametrize("world", [1], indirect=True)
-def test_the_exit_key_is_served_for_contracts_of_version_1(world, tmp_path):
-    with running(world, tmp_path) as (_, client):
-        assert sha256(client.get("exit-key").content).digest() == world.keys.exit.file
+def test_the_exit_key_is_served_for_contracts_of_version_1(first_world, tmp_path, monkeypatch):
+    write_files(first_world, tmp_path, monkeypatch)
+    with running(first_world, tmp_path) as (_, client):
+        assert sha256(client.get("exit-key").content).digest() == first_world.keys.exit.file
 
 
-def test_a_withdrawal_is_paid_across_kills_after_its_answer_and_its_commit(world, tmp_path):
+def test_a_withdrawal_is_paid_across_kills_after_its_answer_and_its_commit(
+    world, tmp_path, monkeypatch
+):
+    write_files(world, tmp_path, monkeypatch)
     alice, before = world.alice, world.units(world.alice.address, USD)
 
     def withdraw(client):
