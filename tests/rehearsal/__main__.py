@@ -34,6 +34,9 @@ def parse(arguments: list[str] | None) -> argparse.Namespace:
         metavar="DIR",
         help="keep the installation in DIR, and reuse it while the sources stay the same",
     )
+    parser.add_argument(
+        "--alarms", action="store_true", help="only the founding, each theft, and a false alarm"
+    )
     steps = [step.__name__ for step in STEPS]
     parser.add_argument("--until", choices=steps, metavar="STEP", help="end after it, such as join")
     return parser.parse_args(arguments)
@@ -41,7 +44,7 @@ def parse(arguments: list[str] | None) -> argparse.Namespace:
 
 def main(arguments: list[str] | None = None) -> int:
     options = parse(arguments)
-    report = Report("short" if options.short else "full", until=options.until)
+    report = Report("short" if options.short else "full", options.until, options.alarms)
     if reason := unmet_requirement():
         report.failure = f"the rehearsal cannot run here: {reason}"
         print(report.failure, file=sys.stderr)

@@ -71,7 +71,14 @@ class Host:
         """Let commands such as `export` and `cd` hold for all later ones, as in one terminal."""
         self._profile += map(self.text, commands)
 
-    def run(self, command: Block | str, *, typed: str = "", codes: Collection[int] = (0,)) -> str:
+    def run(
+        self,
+        command: Block | str,
+        *,
+        typed: str = "",
+        codes: Collection[int] = (0,),
+        seconds: int = WAIT_S_MAX,
+    ) -> str:
         """Run a command, require one of the exit `codes`, and return its standard output."""
         line, began = self.text(command), time.monotonic()
         with self.log("terminal").open("a", buffering=1) as log, _terminal(typed) as keyboard:
@@ -86,11 +93,11 @@ class Host:
                     stderr=log,
                     text=True,
                     start_new_session=True,
-                    timeout=WAIT_S_MAX,
+                    timeout=seconds,
                     check=False,
                 )
             except subprocess.TimeoutExpired:
-                raise Failure(f"on {self.name}, `{line}` took over {WAIT_S_MAX} s") from None
+                raise Failure(f"on {self.name}, `{line}` took over {seconds} s") from None
             log.write(f"{done.stdout}[exit {done.returncode}, {time.monotonic() - began:.1f} s]\n")
         if done.returncode not in codes:
             output = self.log("terminal").read_bytes()[start:].decode(errors="replace")

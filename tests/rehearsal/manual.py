@@ -25,6 +25,8 @@ PLACEHOLDERS = {
     "reserve": "(?<=--account )ADDRESS",
     "states": "0xSTATES",
     "factory": r"(?<=--factory )0x\.\.\.",
+    "vault": "(?<=--vault )ADDRESS",
+    "rollup": "812",
     "epoch_s": r"(?<=epoch_s = )\d+",
     "day_s": r"(?<=day_s = )\d+",
     "rollup_interval_s": r"(?<=rollup_interval_s = )\d+",
@@ -102,6 +104,14 @@ _PAGE = "operations/keys.md"
 REQUEST_ROTATION = Command(_PAGE, "outcry validator request-rotation … --output rotation.json")
 ROTATE = Command(_PAGE, "outcry validator rotate-keys --request rotation.json --wait")
 
+_PAGE = "operations/alarms.md"
+SHOW_ALARMS = Command(_PAGE, "outcry settlement alarms --config node.toml")
+CONFIRM = Command(_PAGE, "outcry settlement confirm 812 --config node.toml")
+DECLINE = Command(_PAGE, "outcry settlement decline 812 --config node.toml")
+REQUEST_CONFIRMATION = Command(_PAGE, "outcry settlement alarms … --output request.json")
+SIGN_CONFIRMATION = Command(_PAGE, "outcry settlement confirm 812 … --output alice.json")
+SUBMIT_CONFIRMATIONS = Command(_PAGE, "outcry settlement submit alice.json bob.json …")
+
 ORACLE_STATUS = Command("operations/oracle.md", "outcry oracle status")
 
 _PAGE = "trading/first-trade.md"
@@ -160,5 +170,6 @@ SAVE_KIT = Command(_PAGE, "outcry exit-kit --watch")
 EXIT = Command(_PAGE, "outcry exit")
 EXIT_REPAYING = Command(_PAGE, "outcry exit --repay all")
 EXIT_BY_KIT = Command(_PAGE, "outcry exit --kit outcry-exit")
+CHARGE = Command(_PAGE, "outcry settlement charge")
 
 EXIT_FOR_ALL = Command("trading/states.md", "outcry state exit --all")

@@ -59,10 +59,13 @@ class Node:
         require(output and failed <= set(expected), f"doctor has failed on {self.name}:\n{output}")
         return output
 
-    def start(self) -> None:
-        """Start the node, and wait until it takes orders."""
+    def launch(self) -> None:
         self.first_settings = self.first_settings or self.config.read_text()
         self.process = self.host.start("node", self.command)
+
+    def start(self) -> None:
+        """Launch the node, and wait until it takes orders."""
+        self.launch()
         wait_for(f"{self.name} to be ready", lambda: self.status()["ready"])
 
     def stop(self) -> None:
@@ -95,6 +98,10 @@ class Validator(Node):
     """A node that votes. Its operator's wallet is on `wallet_host`, and never on its own."""
 
     wallet_host: Host
+
+    @property
+    def folder(self) -> Path:
+        return self.host.home / self.directory
 
     def is_signing(self) -> bool:
         status = self.status()

@@ -2,8 +2,9 @@
 
 import shlex
 import threading
-from collections.abc import Container, Mapping
-from contextlib import suppress
+import time
+from collections.abc import Container, Iterator, Mapping
+from contextlib import contextmanager, suppress
 from itertools import chain
 from typing import Any
 from urllib.parse import urlsplit
@@ -11,10 +12,12 @@ from urllib.parse import urlsplit
 import httpx
 
 from outcry.features.perpetuals.service.oracle.exchanges import EXCHANGES
-from outcry.primitives.evm.calldata import calldata
+from outcry.primitives.evm.calldata import calldata, types_in
 from outcry.settlement import Exits
 from outcry.settlement.anvil import BLOCK_GAS_LIMIT, find_anvil
 from outcry.settlement.exits import EXIT
+from outcry.settlement.reading import decoded
+from outcry.settlement.rollups import LAST_ROLLUP, VaultRollup
 from tests.node.oracle.ticker_server import TickerServer
 from tests.providers import provider
 from tests.rehearsal.checks import WAIT_S_MAX, require, wait_for
@@ -22,9 +25,10 @@ from tests.rehearsal.excerpts import ROOT
 from tests.rehearsal.internet import Internet, start_nginx
 from tests.settlement.manners import Ordinary
 
-CALL_GAS = 300_000
+CALL_GAS = 6_000_000
 CALL_PRICE_WEI = 10**9
 LOST_AFTER_BLOCKS = 3
+STRANGER_TOKENS = 10**9
 CHAIN_ID = 1  # Ethereum's, so that nothing treats it as a development chain
 SLOTS_PER_EPOCH = 6  # nodes wait two epochs for finality; shortened as the network's epochs are
 CHAIN_DOMAIN = "rpc.example.org"
@@ -40,10 +44,11 @@ class Chain:
         self._host = host = internet.public_host("chain")
         self._http = httpx.Client(timeout=WAIT_S_MAX, trust_env=False)
         self._minting = threading.Lock()
+        self._mining = threading.Lock()
         host.start(
             "anvil",
             f"{shlex.quote(str(find_anvil(ROOT)))} --silent --hardfork=prague "
-            f"--chain-id={CHAIN_ID} --gas-limit={BLOCK_GAS_LIMIT} --block-time={block_s} "
+            f"--chain-id={CHAIN_ID} --gas-limit={BLOCK_GAS_LIMIT} --no-mining "
             f"--slots-in-an-epoch={SLOTS_PER_EPOCH}",
         )
         internet.register(host, CHAIN_DOMAIN)
@@ -52,6 +57,29 @@ class Chain:
             limited_url = self._provider.__enter__()
         start_nginx(host, _site(CHAIN_DOMAIN, limited_url))
         wait_for("anvil to answer", self._answers)
+        threading.Thread(target=self._keep_mining, args=(block_s,), daemon=True).start()
+
+    def _keep_mining(self, block_s: float) -> None:
+        """anvil's own timer cannot be set to a fraction of a second again after an outage."""
+        http = httpx.Client(timeout=WAIT_S_MAX, trust_env=False)
+        while True:
+            time.sleep(block_s - time.monotonic() % block_s)
+            with self._mining:
+                self._post(http, "evm_mine")
+
+    @contextmanager
+    def outage(self) -> Iterator[None]:
+        """Make no timed blocks meanwhile. The endpoint still answers."""
+        with self._mining:
+            yield
+
+    def snapshot(self) -> str:
+        return self._ask("evm_snapshot")
+
+    def revert(self, snapshot: str) -> None:
+        """Return to a snapshot during an `outage`. This uses it up, and all later ones."""
+        self._ask("anvil_dropAllTransactions")
+        require(self._ask("evm_revert", snapshot), f"anvil has lost the snapshot {snapshot}")
 
     def give_coins(self, owner: str, coins: int) -> None:
         self._ask("anvil_setBalance", owner, hex(coins * 10**18))
@@ -74,10 +102,31 @@ class Chain:
     def has_code(self, address: str) -> bool:
         return self._ask("eth_getCode", address, "latest") != "0x"
 
-    def rollup_height(self, vault: str) -> int:
-        """Return the exchange's height at the vault's last rollup block."""
-        question = {"to": vault, "data": "0x" + calldata("last_rollup()").hex()}
-        return int.from_bytes(bytes.fromhex(self._ask("eth_call", question, "latest")[2:])[32:64])
+    def view(self, contract: str, function: str, *arguments: object) -> Any:
+        """Call a function such as `balanceOf(address)(uint256)`; several values are a tuple."""
+        end = function.index(")") + 1
+        question = {"to": contract, "data": "0x" + calldata(function[:end], *arguments).hex()}
+        values = decoded(types_in(function[end:]), self._ask("eth_call", question, "latest"))
+        return values if len(values) > 1 else values[0]
+
+    def refusal(self, contract: str, call: bytes) -> str:
+        """Return why a contract would refuse the stranger's call; empty if it would not."""
+        question = {"from": self.stranger, "to": contract, "data": f"0x{call.hex()}"}
+        error = self._post(self._http, "eth_call", question, "latest").get("error")
+        return error["message"] if error else ""
+
+    def last_rollup(self, vault: str) -> VaultRollup:
+        return VaultRollup(*self.view(vault, LAST_ROLLUP))
+
+    def call_that_logged(self, contract: str, *topics: str) -> bytes:
+        """Wait for a log with these topics, and return the data of its transaction."""
+        wanted = {"address": contract, "topics": topics, "fromBlock": "0x0"}
+        (log,) = wait_for(f"a log of {contract}", lambda: self._ask("eth_getLogs", wanted))
+        transaction = self._ask("eth_getTransactionByHash", log["transactionHash"])
+        return bytes.fromhex(transaction["input"][2:])
+
+    def time_s(self) -> int:
+        return int(self._ask("eth_getBlockByNumber", "latest", False)["timestamp"], 16)
 
     def pass_time(self, seconds: int, blocks: int) -> None:
         self._ask("evm_increaseTime", seconds)
@@ -85,7 +134,7 @@ class Chain:
 
     def send(self, contract: str, *calls: bytes) -> None:
         """Call a contract as a stranger, and require that each call succeeds."""
-        call = {"from": self._stranger, "to": contract, "gas": hex(CALL_GAS)}
+        call = {"from": self.stranger, "to": contract, "gas": hex(CALL_GAS)}
         first = int(self._ask("eth_getTransactionCount", call["from"], "latest"), 16)
 
         def submit(nonce: int, attempt: int) -> str:
@@ -111,20 +160,27 @@ class Chain:
 
     def deposit(self, vault: str, token: str, units: Mapping[bytes, int]) -> None:
         """Deposit units of the vault's first `token` for each account, as a stranger."""
-        self.give_tokens(token, self._stranger, 1_000)
+        self.give_tokens(token, self.stranger, STRANGER_TOKENS)
         self.send(token, calldata("approve(address,uint256)", vault, 2**255))
         function = "deposit(uint256,uint256,address)"
         self.send(vault, *(calldata(function, 0, units[account], account) for account in units))
 
     @property
-    def _stranger(self) -> str:
+    def stranger(self) -> str:
         return self._ask("eth_accounts")[0]
+
+    @contextmanager
+    def exits(self, vault: str, owner: str | None = None) -> Iterator[Exits]:
+        """Read all of a vault's logs, without a provider's limits."""
+        payee = None if owner is None else bytes.fromhex(owner[2:])
+        with self._host.network(), Exits([_ANVIL_URL], bytes.fromhex(vault[2:]), payee) as exits:
+            list(exits.follow())
+            yield exits
 
     def pay_accounts(self, vault: str, but: Container[str]) -> set[str]:
         """Have a stopped vault pay the balances of all other owners, and return all owners."""
-        with self._host.network(), Exits([_ANVIL_URL], bytes.fromhex(vault[2:])) as exits:
-            list(exits.follow())
-        leaves = [exits.balances.leaf(index) for index in range(len(exits.balances))]
+        with self.exits(vault) as exits:
+            leaves = [exits.balances.leaf(index) for index in range(len(exits.balances))]
         calls = []
         for index, (owner, held) in enumerate(leaves):
             for token, units in enumerate(() if f"0x{owner.hex()}" in but else held):
@@ -147,11 +203,14 @@ class Chain:
         return int(self._ask("eth_call", {"to": contract, "data": data}, "latest"), 16)
 
     def _ask(self, method: str, *parameters: object) -> Any:
-        request = {"jsonrpc": "2.0", "id": 1, "method": method, "params": parameters}
-        with self._host.network():
-            answer = self._http.post(_ANVIL_URL, json=request).json()
+        answer = self._post(self._http, method, *parameters)
         require("error" not in answer, f"anvil refused {method}: {answer}")
         return answer["result"]
+
+    def _post(self, http: httpx.Client, method: str, *parameters: object) -> Any:
+        request = {"jsonrpc": "2.0", "id": 1, "method": method, "params": parameters}
+        with self._host.network():
+            return http.post(_ANVIL_URL, json=request).json()
 
 
 def start_exchanges(internet: Internet) -> TickerServer:

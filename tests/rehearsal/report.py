@@ -33,6 +33,7 @@ class Report(msgspec.Struct):
 
     size: str
     until: str | None = None  # the last step to run
+    only_alarms: bool = False
     began: float = msgspec.field(default_factory=time.time)
     passed: bool = False
     failure: str = ""

@@ -1,7 +1,8 @@
 """The steps of the rehearsal, in their order. `__main__` runs this module in its sandbox.
 
-A step is a function of the `World` that leaves all nodes running, until `kill_all_nodes`. The first
-line of its docstring is shown as progress.
+A step is a function of the `World` that leaves all nodes running, until `kill_all_nodes`. The
+`ALARMS` then return to the image with which the `FOUNDING` ends. The first line of a step's
+docstring is shown as progress.
 """
 
 import os
@@ -15,24 +16,33 @@ from tests.rehearsal.checks import POLL_S, Failure
 from tests.rehearsal.internet import require_isolation
 from tests.rehearsal.report import Report
 from tests.rehearsal.steps import (
+    alarms,
     disturbances,
     ending,
     founding,
     investing,
     joining,
+    thefts,
     trading,
     verdict,
 )
 from tests.rehearsal.world import World
 
-STEPS = (
+FOUNDING = (
     founding.deploy_vault,
     founding.start_founders,
     founding.deposit_stakes,
     joining.start_gateway,
     joining.start_newcomers,
-    joining.join,
+    alarms.fund_operators,
+    joining.register,
     trading.deposit,
+    alarms.save_image,
+)
+ALARMS = (thefts.stop_thefts, alarms.survive_outage, alarms.survive_false_alarm)
+STEPS = (
+    *FOUNDING,
+    joining.join,
     trading.trade,
     trading.chat,
     trading.withdraw,
@@ -54,9 +64,11 @@ STEPS = (
     ending.save_kit,
     ending.cause_light_blocks,
     ending.kill_all_nodes,
+    ending.announce,
     ending.leave,
     ending.pay_the_rest,
     ending.check_contracts,
+    *ALARMS,
 )
 
 
@@ -67,8 +79,9 @@ def run(report: Report, folder: Path, installation: Path, machine_namespace: int
         durations = manual.SHORT if report.size == "short" else manual.FULL
         world = World(folder, installation, durations, report)
     worker = ThreadPoolExecutor(1)
-    for number, step in enumerate(STEPS, 1):
-        description = f"[{number}/{len(STEPS)}] {step.__doc__.splitlines()[0]}"
+    steps = (*FOUNDING, *ALARMS) if report.only_alarms else STEPS
+    for number, step in enumerate(steps, 1):
+        description = f"[{number}/{len(steps)}] {step.__doc__.splitlines()[0]}"
         with report.step(step.__name__.replace("_", " "), description):
             running = worker.submit(step, world)
             while wait([running], POLL_S).not_done:

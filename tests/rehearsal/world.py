@@ -3,6 +3,7 @@
 import re
 import secrets
 import subprocess
+from concurrent.futures import Future
 from functools import partial
 from itertools import permutations
 from pathlib import Path
@@ -10,6 +11,7 @@ from pathlib import Path
 from tests.rehearsal import manual
 from tests.rehearsal.checks import require, wait_for
 from tests.rehearsal.hosts import Host
+from tests.rehearsal.image import Image
 from tests.rehearsal.internet import Internet, start_nginx
 from tests.rehearsal.monitor import Monitor
 from tests.rehearsal.nodes import Node, Validator
@@ -20,6 +22,8 @@ from tests.rehearsal.report import Report
 FOUNDERS = ("ann", "ben", "cat")
 NEWCOMERS = ("eve", "fay")
 STABLECOIN = "USDC"
+BLOCKS_MIN = 50  # of a window or a grace period; the chain is too young to be measured
+XOM, XOM_UNITS = 0, 10**8  # its id in the vault, and the units of one token
 MARKET = f"XOM-{STABLECOIN}"
 
 
@@ -45,16 +49,21 @@ class World:
         self.validators = [*self.founders, *self.newcomers]
         self.nodes = [*self.validators, self.gateway]
         self.buyer, self.seller = self.user_host("alice"), self.user_host("bob")
+        self.people = [self.buyer, self.seller, *(one.wallet_host for one in self.validators)]
         self.chain = Chain(internet, durations.chain_block_s)
         self.exchanges = start_exchanges(internet)
         self.monitor = Monitor(self.nodes)
+        self.image = Image(folder / "image", self.chain, self.validators, self.people)
         self.network_id = ""
         self.reserve = ""  # the account from which validators are paid
-        self.vault = self.states = self.blocks = self.quorum = ""  # addresses of contracts
+        self.vault = self.guard = self.states = self.blocks = self.quorum = (
+            ""  # addresses of contracts
+        )
         self.owners: set[str] = set()  # of all accounts in the last rollup block
         self.tokens: dict[str, str] = {}  # contracts by symbol
         self.accounts: dict[Host, str] = {}  # the address of each host's wallet
         self.bot: subprocess.Popen[bytes] | None = None
+        self.registrations: list[Future[None]] = []  # their commands wait for a seat
 
     def user_host(self, name: str) -> Host:
         """Create a public host on which the manual's commands can run."""
@@ -71,6 +80,15 @@ class World:
         """Give a host's wallet tokens on the chain, and a coin for gas."""
         self.chain.give_coins(self.accounts[host], 1)
         self.chain.give_tokens(self.tokens[symbol], self.accounts[host], amount)
+
+    def ask_vault(self, name: str, *numbers: int) -> int:
+        """Call one of the vault's views that take and return numbers."""
+        function = f"{name}({','.join(['uint256'] * len(numbers))})(uint256)"
+        return self.chain.view(self.vault, function, *numbers)
+
+    def pass_period(self, seconds: int) -> None:
+        """Let this time pass on the chain, with enough blocks to end a window or a grace period."""
+        self.chain.pass_time(seconds + 1, BLOCKS_MIN)
 
     def wait_until_linked(self) -> None:
         """Wait until all running validators sign, and each is connected to all others."""

@@ -3,7 +3,6 @@
 import json
 import re
 import shutil
-import tomllib
 
 from outcry.cli.options import WALLET_DEFAULT
 from outcry.exchange.money.light_rollups import ALWAYS_FULL_ACCOUNTS_MAX
@@ -23,7 +22,7 @@ ACCOUNT, PROVEN, NOTES = "account N", "account N of proven state N", "private no
 def save_kit(world: World) -> None:
     """Alice saves an exit kit, and loses all other files but the wallet."""
     alice = world.buyer
-    for host in _people(world):
+    for host in world.people:
         host.remember(f"export OUTCRY_VAULT={world.vault}")
     alice.run(manual.SAVE_KIT.text().removesuffix(" --watch"))
     alice.remember("export OUTCRY_VAULT=")
@@ -43,12 +42,20 @@ def cause_light_blocks(world: World) -> None:
 
 
 def kill_all_nodes(world: World) -> None:
-    """All nodes die, a day passes, and the endpoint forgets all states of their time."""
+    """All nodes die, a week passes, and the endpoint forgets all states of their time."""
     for node in world.nodes:
         node.kill()
     world.chain.pass_time(0, blocks=1)  # for what they have sent last
-    silence_s = tomllib.loads(manual.NETWORK_FILE.text())["silence_s"]
-    world.chain.pass_time(silence_s + 60, blocks=ORDINARY.states + 1)
+    world.chain.pass_time(world.ask_vault("silence_s") + 60, blocks=ORDINARY.states + 1)
+
+
+def announce(world: World) -> None:
+    """An operator claims a large withdrawal and announces the silence, and a day passes."""
+    result = json.loads(world.founders[1].wallet_host.run(f"{manual.EXIT.text()} --json"))
+    require(result["announced"] and not result["stopped"], f"no grace period has begun: {result}")
+    paid = [row["from"].split()[0] for row in result["payments"] if row["tx"]]
+    require(paid == ["withdrawal"], f"before the end, the vault has paid {paid}")
+    world.pass_period(world.ask_vault("grace_s"))
 
 
 def leave(world: World) -> None:
@@ -69,7 +76,7 @@ def pay_the_rest(world: World) -> None:
         validator.host.run(f"{command} --terms {TERMS}")
 
     in_parallel(withdraw_bond, world.validators)
-    gone = {world.accounts[one].lower() for one in _people(world)}
+    gone = {world.accounts[one].lower() for one in world.people}
     world.owners = world.chain.pay_accounts(world.vault, but=gone)
     steps = json.loads(host.run(f"{manual.EXIT_FOR_ALL.text()} --json"))["steps"]
     late = [step["text"] for step in steps if re.search(r"of account [1-9]", step["text"])]
@@ -89,10 +96,6 @@ def check_contracts(world: World) -> None:
         world.report.figure(
             f"most left in {name}", 1e6 * max(held.values()), "millionths of a token"
         )
-
-
-def _people(world: World) -> list[Host]:
-    return [world.buyer, world.seller, *(one.wallet_host for one in world.validators)]
 
 
 def _leave(world: World, host: Host, command: manual.Command, *sources: str) -> None:

@@ -5,7 +5,7 @@ import tomllib
 from tests.rehearsal import manual
 from tests.rehearsal.checks import in_parallel, require, wait_for
 from tests.rehearsal.nodes import Validator
-from tests.rehearsal.world import World, read_off
+from tests.rehearsal.world import BLOCKS_MIN, World, read_off
 
 PAYER_COINS = 10
 
@@ -31,12 +31,13 @@ def deploy_vault(world: World) -> None:
         rollup_interval_s=world.durations.rollup_interval_s,
     )
     network += manual.STABLECOIN_TABLES.text() + "".join(in_parallel(create_keys, world.founders))
-    deployer.path("network.toml").write_text(network)
+    deployer.path("network.toml").write_text(f"blocks_min = {BLOCKS_MIN}\n{network}")
     world.chain.give_coins(read_off(deployer.run(manual.IMPORT_PAYER)), PAYER_COINS)
     deployer.run(manual.ESTIMATE_DEPLOYMENT)
     output = deployer.run(manual.DEPLOY, typed="y\n")
     world.network_id = read_off(output, r"network\W+([0-9a-f]{64})")
     world.vault = read_off(output, r"vault\W+(0x[0-9a-fA-F]{40})")
+    world.guard = world.chain.view(world.vault, "guard()(address)")
     for symbol in (token["symbol"] for token in tomllib.loads(network)["tokens"]):
         world.tokens[symbol] = read_off(output, rf"token {symbol}\W+(0x\w+)")
     for founder in world.founders:

@@ -94,7 +94,7 @@ def wait_until_settled(world: World) -> None:
     """All of that reaches the vault, and the proven trade becomes final."""
     node = world.founders[0]
     height = node.status()["height"]
-    wait_for("a rollup block", lambda: world.chain.rollup_height(world.vault) >= height)
+    wait_for("a rollup block", lambda: world.chain.last_rollup(world.vault).height >= height)
     wait_for("final proven blocks", lambda: not node.get("/v1/proven")["operated"]["pending_slots"])
     world.blocks = node.get("/v1/proven")["operated"]["blocks"]
 

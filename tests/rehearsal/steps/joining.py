@@ -1,10 +1,11 @@
 """A gateway follows docs/operations/node.md, and two newcomers follow validating.md."""
 
 import shlex
+from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
 from tests.rehearsal import manual
-from tests.rehearsal.checks import in_parallel, require, wait_for
+from tests.rehearsal.checks import WAIT_S_MAX, in_parallel, require, wait_for
 from tests.rehearsal.excerpts import ROOT
 from tests.rehearsal.internet import require_unreachable
 from tests.rehearsal.nodes import Validator, service_command
@@ -65,15 +66,28 @@ def _fill_reserve(world: World) -> None:
     host.run(manual.filled(manual.FILL_RESERVE.text(), reserve=world.reserve), typed="y\n")
 
 
-def join(world: World) -> None:
-    """The newcomers register, one earns as an attester, and both take seats behind a relay."""
+def register(world: World) -> None:
+    """The newcomers register, and attest while they wait for admission."""
 
-    def register(newcomer: Validator) -> None:
+    def submit(newcomer: Validator) -> None:
         newcomer.host.run(manual.REQUEST_JOIN)
         newcomer.host.send("join.json", newcomer.wallet_host)
-        newcomer.wallet_host.run(manual.JOIN, typed="y\n")
+        newcomer.wallet_host.run(manual.JOIN, typed="y\n", seconds=2 * WAIT_S_MAX)
 
-    registrations = [partial(register, newcomer) for newcomer in world.newcomers]
+    def are_waiting() -> bool:
+        for registration in world.registrations:
+            if registration.done():
+                registration.result()
+        return _waiting(world) == {newcomer.name for newcomer in world.newcomers}
+
+    terminals = ThreadPoolExecutor(len(world.newcomers))
+    world.registrations = [terminals.submit(submit, newcomer) for newcomer in world.newcomers]
+    wait_for("the newcomers to wait for admission", are_waiting)
+
+
+def join(world: World) -> None:
+    """One newcomer earns as an attester, and both take seats behind a relay."""
+    registrations = [registration.result for registration in world.registrations]
     in_parallel(lambda work: work(), [*registrations, partial(_admit_newcomers, world)])
     world.wait_until_linked()
     one, other = world.newcomers
@@ -84,23 +98,20 @@ def join(world: World) -> None:
 
 def _admit_newcomers(world: World) -> None:
     """The founders vote for each newcomer in turn, until it is admitted."""
-    node = world.founders[0]  # the one that their wallets use
-
-    def waiting() -> set[str]:
-        return {
-            one["name"] for one in node.get("/v1/validators")["others"] if one["awaits_admission"]
-        }
-
-    names = {newcomer.name for newcomer in world.newcomers}
-    wait_for("the newcomers to wait for admission", lambda: waiting() == names)
     for newcomer in world.newcomers:
         if newcomer is world.newcomers[-1]:  # the limit of change would make it wait anyway
             _earn_without_a_seat(world, newcomer)
         command = manual.filled(manual.ADMIT.text(), operator=world.accounts[newcomer.wallet_host])
         for founder in world.founders:
-            if newcomer.name in waiting():
+            if newcomer.name in _waiting(world):
                 founder.wallet_host.run(command)
-    require(not waiting(), "the founders' votes have not admitted all newcomers")
+    require(not _waiting(world), "the founders' votes have not admitted all newcomers")
+
+
+def _waiting(world: World) -> set[str]:
+    """Return who waits for admission, according to the node that the founders' wallets use."""
+    others = world.founders[0].get("/v1/validators")["others"]
+    return {one["name"] for one in others if one["awaits_admission"]}
 
 
 def _earn_without_a_seat(world: World, attester: Validator) -> None:
