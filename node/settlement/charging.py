@@ -25,7 +25,7 @@ log = structlog.get_logger(__name__)
 
 STOP_POLL_S = 5  # asks only the node
 LOOK_INTERVAL_S = 120  # asks the chain, from the vault's stop until it pays
-DELAY_PART_MAX = 0.5  # of the time that is left for charges
+DELAY_SHARE = 0.5  # of the time that is left for charges
 GAS_MAX = 10_000_000  # a validator that has sent so much leaves the rest to the others
 
 T = TypeVar("T")
@@ -83,7 +83,7 @@ class Charger:
 
         if (losses := await _in_thread(exits.losses)) is None:
             return
-        await trio.sleep(random.uniform(0, DELAY_PART_MAX * max(0, losses.charges_until_s - now_s)))
+        await trio.sleep(random.uniform(0, DELAY_SHARE * max(0, losses.charges_until_s - now_s)))
         await self._send(Charges(exits, losses))
         self._handled = losses.dropped
 

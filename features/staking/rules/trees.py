@@ -31,7 +31,7 @@ from outcry.primitives.evm.guard import (
 )
 from outcry.primitives.sections import Form
 
-HASHED_PER_BLOCK_MAX: Final = 128  # the other leaves of a tree wait for the next block
+LEAVES_PER_BLOCK_MAX: Final = 128  # the other leaves of a tree wait for the next block
 KEPT_DAYS: Final = TREE_USE_DAYS_MAX + 1  # of 24 hours on any network, after a tree was replaced
 KEPT_BYTES_MAX: Final = 4 << 20  # with more, the next tree waits; only short days can cause that
 
@@ -86,7 +86,7 @@ class ValidatorTrees(StakedFeature):
             self._forget_expired()
             self._collect()
         if self._draft is not None:
-            self._draft.hash_more(HASHED_PER_BLOCK_MAX)
+            self._draft.hash_more(LEAVES_PER_BLOCK_MAX)
 
     def due_ms(self) -> int:
         return NEVER if self._draft is None or self._draft.is_complete else NOW

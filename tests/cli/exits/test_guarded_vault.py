@@ -194,7 +194,7 @@ def test_anybody_charges_receivers_and_later_sends_their_exits(scene):
 
 
 async def test_each_validator_charges_within_its_gas_and_holders_come_first(scene, monkeypatch):
-    monkeypatch.setattr(charging, "DELAY_PART_MAX", 0)
+    monkeypatch.setattr(charging, "DELAY_SHARE", 0)
     monkeypatch.setattr(charging, "GAS_MAX", 1)
     scene.overpay(THIEF, BOB)
     scene.drop()

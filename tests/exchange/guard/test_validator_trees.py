@@ -82,7 +82,7 @@ def test_no_tree_is_empty(world):
 
 
 def test_a_large_tree_is_hashed_over_several_blocks_and_through_a_restart(world, monkeypatch):
-    monkeypatch.setattr(trees, "HASHED_PER_BLOCK_MAX", 2)
+    monkeypatch.setattr(trees, "LEAVES_PER_BLOCK_MAX", 2)
     change(world)
     world.exchange = restored(world.exchange)
     assert (world.roots, world.exchange.context.the(trees.ValidatorTrees).due_ms()) == ([], NOW)

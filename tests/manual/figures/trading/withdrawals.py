@@ -1,6 +1,7 @@
 """Limits and defaults in docs/trading/withdrawals.md."""
 
 from outcry.cli.exits.accounts import CLAIMS_ITEMS_MAX
+from outcry.cli.exits.charge import TRANSACTIONS_MAX
 from outcry.cli.registry import all_commands
 from outcry.client._withdrawing import WITHDRAWAL_LIFETIME_MS
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS
@@ -27,6 +28,7 @@ assert DUST_DECIMALS == 6  # "a millionth of a token"
 _INSISTING = [f"`{name}`" for name, one in sorted(all_commands().items()) if one.through_vault]
 
 FIGURES = [
+    f"sends at most {TRANSACTIONS_MAX} transactions",
     f"extends the window** to {EXTENSION_S // 86_400} days",
     f"only {100 // TOKEN_DAY_PARTS}% of each token",
     f"at least about ${FLOOR_SIZES // 100:,}",
