@@ -1,5 +1,7 @@
 """Limits and defaults in docs/trading/withdrawals.md."""
 
+from msgspec.structs import fields
+
 from outcry.cli.exits.accounts import CLAIMS_ITEMS_MAX
 from outcry.cli.exits.charge import TRANSACTIONS_MAX
 from outcry.cli.registry import all_commands
@@ -17,13 +19,14 @@ from outcry.exchange.money.withdrawals import (
     WITHDRAWALS_PER_OWNER_MAX,
 )
 from outcry.features.notes.cli.exits import PROOFS_MAX
+from outcry.node.genesis.network_file import DAY_S, NetworkFile
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
-from outcry.settlement.deploying.preparation import DEADLINE_S, EXTENSION_S, SILENCE_S
+from outcry.settlement.deploying.preparation import EXTENSION_S
 from outcry.settlement.exits import DUST_DECIMALS
 from outcry.settlement.pool import GRACE_S
 
 _HOURS = {6: "six"}
-assert SILENCE_S == DEADLINE_S == 86_400
+_DEFAULTS = {field.name: field.default for field in fields(NetworkFile)}
 assert DUST_DECIMALS == 6  # "a millionth of a token"
 _INSISTING = [f"`{name}`" for name, one in sorted(all_commands().items()) if one.through_vault]
 
@@ -36,8 +39,8 @@ FIGURES = [
     f"exceeded the limit by {100 // RESERVE_PARTS}%",
     f"{DUST_VOID_BONDS} times its `void_bond`",
     f"has neither, than 1/{DUST_TOKEN_PARTS:,}",
-    "If they leave that out for a day",
-    "After a day without a rollup block",
+    f"If they leave that out for {_DEFAULTS['deadline_s'] // DAY_S} days",
+    f"After {_DEFAULTS['silence_s'] // DAY_S} days without a rollup block",
     f"at least every {_HOURS[SILENCE_MS_MAX // 3_600_000]} hours",
     f"For {KEPT_MS // 86_400_000} days it finds",
     f"expires after {WITHDRAWAL_LIFETIME_MS // 60_000} minutes or {LIFETIME_BLOCKS:,} blocks",
