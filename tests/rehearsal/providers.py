@@ -43,6 +43,7 @@ class Chain:
     def __init__(self, internet: Internet, block_s: float) -> None:
         self._host = host = internet.public_host("chain")
         self._http = httpx.Client(timeout=WAIT_S_MAX, trust_env=False)
+        self._asking = threading.Lock()  # a shared client can close another thread's connection
         self._minting = threading.Lock()
         self._mining = threading.Lock()
         host.start(
@@ -61,11 +62,10 @@ class Chain:
 
     def _keep_mining(self, block_s: float) -> None:
         """anvil's own timer cannot be set to a fraction of a second again after an outage."""
-        http = httpx.Client(timeout=WAIT_S_MAX, trust_env=False)
         while True:
             time.sleep(block_s - time.monotonic() % block_s)
             with self._mining:
-                self._post(http, "evm_mine")
+                self._ask("evm_mine")
 
     @contextmanager
     def outage(self) -> Iterator[None]:
@@ -112,7 +112,7 @@ class Chain:
     def refusal(self, contract: str, call: bytes) -> str:
         """Return why a contract would refuse the stranger's call; empty if it would not."""
         question = {"from": self.stranger, "to": contract, "data": f"0x{call.hex()}"}
-        error = self._post(self._http, "eth_call", question, "latest").get("error")
+        error = self._post("eth_call", question, "latest").get("error")
         return error["message"] if error else ""
 
     def last_rollup(self, vault: str) -> VaultRollup:
@@ -203,14 +203,14 @@ class Chain:
         return int(self._ask("eth_call", {"to": contract, "data": data}, "latest"), 16)
 
     def _ask(self, method: str, *parameters: object) -> Any:
-        answer = self._post(self._http, method, *parameters)
+        answer = self._post(method, *parameters)
         require("error" not in answer, f"anvil refused {method}: {answer}")
         return answer["result"]
 
-    def _post(self, http: httpx.Client, method: str, *parameters: object) -> Any:
+    def _post(self, method: str, *parameters: object) -> Any:
         request = {"jsonrpc": "2.0", "id": 1, "method": method, "params": parameters}
-        with self._host.network():
-            return http.post(_ANVIL_URL, json=request).json()
+        with self._asking, self._host.network():
+            return self._http.post(_ANVIL_URL, json=request).json()
 
 
 def start_exchanges(internet: Internet) -> TickerServer:
