@@ -9,7 +9,6 @@ from typing import Any, Final
 
 from eth.abc import ComputationAPI, MessageAPI
 from eth.vm.forks.prague.computation import PragueComputation
-from eth_typing import Address
 
 from outcry.primitives.bn254.field import ORDER, from_word, to_word
 from outcry.primitives.bn254.poseidon import poseidon
@@ -26,7 +25,7 @@ class NativePathsComputation(PragueComputation):
     """A computation to which that contract is a precompile."""
 
     @property
-    def precompiles(self) -> dict[Address, Callable[[ComputationAPI], Any]]:
+    def precompiles(self) -> dict[Any, Callable[[ComputationAPI], Any]]:
         return {self.msg.code_address: _root} if _asks_for_root(self.msg) else super().precompiles
 
 
