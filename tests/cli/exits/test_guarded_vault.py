@@ -145,7 +145,7 @@ def test_answering_an_older_request_does_not_void_the_announcement(scene):
 
 
 def test_garbage_in_an_extended_window_hinders_neither_final_withdrawals_nor_exits(scene):
-    scene.bench.commit(scene.bench.statement(terms=b"\xff" * 100))
+    scene.bench.commit(scene.bench.statement(terms=b"\xff" * 32 + bytes(64) + b"\xff" * 68))
     scene.bench.alarm(2, [0])
     assert "E750" in scene.outcry("exit").err
     assert scene.held(ANN.account) == 10_000

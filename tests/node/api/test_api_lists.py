@@ -210,8 +210,8 @@ BOUNDS = [
     (POINTS_MAX, "ValueHistory.points"),
     (MISSES_ITEMS_MAX, "DutyView.missed"),
 ]
-FIXED = """DirectoryView.nodes ChainView.endpoints VaultView.abi Errors.errors ProofView.path
-    Horizons.archives GraphQLResult.extensions
+FIXED = """DirectoryView.nodes ChainView.endpoints VaultView.abi VaultView.guard_abi
+    Errors.errors ProofView.path Horizons.archives GraphQLResult.extensions
     UdfConfig.supported_resolutions UdfConfig.symbols_types
     UdfSymbol.supported_resolutions UdfSymbol.intraday_multipliers
     IceServers.servers IceServer.urls LockProofView.path
