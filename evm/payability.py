@@ -31,7 +31,19 @@ class Payability(NamedTuple):
 def try_payment(
     token: bytes, holder: bytes, receivers: Sequence[bytes], amount: int
 ) -> Calls[Payability]:
-    """Try to pay `amount`, or else the whole balance, to any of the `receivers`."""
+    """Try to pay `amount`, or else the whole balance, to any of the `receivers`.
+
+    A payout between two calls can make that fail, so a refusal is tried once more.
+    """
+    found = yield from _try_once(token, holder, receivers, amount)
+    if found.is_frozen:
+        found = yield from _try_once(token, holder, receivers, amount)
+    return found
+
+
+def _try_once(
+    token: bytes, holder: bytes, receivers: Sequence[bytes], amount: int
+) -> Calls[Payability]:
     held = _word((yield _call(token, holder, "balanceOf(address)", holder)))
     if held is None:
         return Payability(0, is_frozen=True)

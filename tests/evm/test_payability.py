@@ -25,3 +25,15 @@ def test_a_holder_is_frozen_only_if_it_can_move_nothing(held, transfer, is_froze
         return f"0x{held:064x}" if data.startswith(BALANCE_OF) else transfer(int(data[-64:], 16))
 
     assert run_steps(try_payment(TOKEN, VAULT, [RECEIVER], 1), call) == (held, is_frozen)
+
+
+def test_a_payout_between_two_calls_is_not_taken_for_a_freeze():
+    balances = iter([9])
+
+    def call(question):
+        data, held = question["data"], next(balances, 7)
+        if data.startswith(BALANCE_OF):
+            return f"0x{held:064x}"
+        return "0x" if int(data[-64:], 16) <= held else None
+
+    assert run_steps(try_payment(TOKEN, VAULT, [RECEIVER], 100), call) == (7, False)
