@@ -12,7 +12,6 @@ from typing import TYPE_CHECKING, TypeVar
 import structlog
 import trio
 
-from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.primitives.faults import RemoteFault
 
 if TYPE_CHECKING:  # web3 takes a second to import: voting does not wait for it
@@ -33,7 +32,7 @@ T = TypeVar("T")
 
 async def charge_after_drop(node: "Node", anchor: "Anchor") -> None:
     """Run a `Charger` once the vault has stopped, if this is a validator of a guarded vault."""
-    if node.role != "validator" or node.genesis.exchange.vault_version < GUARDED_VERSION:
+    if node.role != "validator" or not node.genesis.exchange.has_guard:
         return
     while not anchor.is_stopped:
         await trio.sleep(STOP_POLL_S)

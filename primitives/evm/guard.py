@@ -20,7 +20,6 @@ from outcry.primitives.evm.keccak_tree import KeccakTree
 GUARDED_VERSION: Final = 3  # the first version of the vault that has a guard
 SAME_TREE: Final = bytes(WORD_BYTES)
 VOTES_ITEMS_MAX: Final = 64  # in one call of the guard; more need further calls
-ALLOWANCE_PARTS: Final = 10  # a withdrawal above 1/N of the remaining allowance waits
 
 _CHANGE: Final = struct.Struct(">BQ")
 _HEAD: Final = struct.Struct("32s32s32s")
@@ -35,10 +34,6 @@ class VoteKind(IntEnum):
 
     ALARM = 0
     CONFIRMATION = 1
-
-    def stake_needed(self, total: int) -> int:
-        """The least stake whose votes take effect: a tenth, or more than a third."""
-        return -(-total // 10) if self is VoteKind.ALARM else total // 3 + 1
 
     def message(self) -> TypedMessage:
         """The type of message that is signed, with the name that a wallet shows."""
