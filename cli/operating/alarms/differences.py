@@ -52,7 +52,7 @@ def paid(withdrawals: Iterable[Payment], tokens: Sequence[TokenDeployment]) -> d
     sums: Counter[tuple[int, str]] = Counter()
     for one in withdrawals:
         sums[one.token, checksum_address(one.account)] += one.units - one.fee
-        sums[one.token, "whoever claims it"] += one.fee
+        sums[one.token, "the claim's sender"] += one.fee
     return {
         f"withdrawal of token {token} to {receiver}": _money(units, token, tokens)
         for (token, receiver), units in sums.most_common()

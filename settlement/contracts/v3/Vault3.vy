@@ -419,7 +419,7 @@ def exit(
 def refund(index: uint256, account: address, token: uint256, units: uint256):
     """
     @notice After the stop, pay back deposit `index`, which no rollup block consumed, once, to
-        whoever paid it. Anyone may send it.
+        its payer. Anyone may send it.
     """
     self._check_ended()
     assert index >= self.last_rollup.entries and index < inbox.entry_count, "not waiting"

@@ -20,7 +20,7 @@ def publish(before: bytes32, part: Bytes[BYTES_MAX]):
     """
     @notice Put a part of what a rollup block publishes into the logs, before its `commit`.
     @param before The running hash of the parts before it, zero for the first. There can be any
-        number of them: whoever makes many balances change must not keep a rollup block out.
+        number of them, so an attacker cannot prevent a commit by changing many balances.
     """
     hash: bytes32 = self.running_hash(before, keccak256(part))
     self.is_published[hash] = True

@@ -141,7 +141,7 @@ def _quorum_key(absent: uint256) -> Bytes[128]:
 @view
 def _signers_hash() -> bytes32:
     """
-    @dev The rollup block need not be final. Whoever can forge it could sign commits before, and
+    @dev The rollup block need not be final. Its signers could already sign commits, and
         waiting would leave the state to former validators for as long as an alarm lasts.
     """
     return (staticcall _VAULT.last_rollup())[SIGNERS_HASH_AT]
