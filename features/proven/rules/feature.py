@@ -39,10 +39,8 @@ from outcry.features.proven.types.errors import (
 )
 from outcry.features.proven.types.reports import (
     ENTRIES_AHEAD_MAX,
-    HEAD_REPORTS,
     ProvenBlockReport,
     ProvenConditionReport,
-    ProvenDivergenceReport,
     ProvenEntry,
     ProvenInboxReport,
 )
@@ -65,6 +63,20 @@ NEXT_STATES: Final = {
     "proved": (),
 }
 """The states that validators can report. A proved block is final or void with those before it."""
+
+_NEWS: Final = frozenset(
+    {
+        "outcry/declined-leases/1",
+        "outcry/proven/block/1",
+        "outcry/proven/condition/1",
+        "outcry/proven/inbox/1",
+        "outcry/proving-keys/1",
+        "outcry/review-key/1",
+        "outcry/showing/1",
+        "outcry/token-trial/1",
+    }
+)
+"""The reports that count as news in version 7: all that its nodes can decode."""
 
 
 class ProvenRecord(Record):
@@ -122,8 +134,8 @@ class Proven(StakedFeature):
 
     def on_report(self, validator: int, report: ValidatorReport) -> None:
         """Note a validator's report, unless it is out of date or too far ahead."""
-        if isinstance(report, (*HEAD_REPORTS, ProvenDivergenceReport)):
-            return  # no news in version 7, whose nodes cannot decode them
+        if report.__struct_config__.tag not in _NEWS:
+            return
         ledger, holders = self.ledger, self.context.the(Inbox).holders
         if ledger is None or validator >= len(holders) or not (operator := holders[validator]):
             return
