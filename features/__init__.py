@@ -49,6 +49,8 @@ NAMES: Final = (
     "proven",
     "marketdata",
     "governance",
+    "feeds",
+    "outcomes",
 )
 
 Part = Literal["types", "rules", "lib", "service", "client", "cli"]

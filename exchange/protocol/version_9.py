@@ -23,7 +23,8 @@ RULES: Final[Rules] = Rules(
     "all validators elect the voters by ballots; attesters answer checks and keep files; "
     "pay follows stake and quality; stake can be delegated and unbonded in part; "
     "unbonding lasts three weeks; "
-    "proposals change parameters after a notice",
+    "proposals change parameters after a notice; "
+    "voters report feeds, and anybody opens markets on their outcomes",
     (
         LongUnbonding,
         Checks,
@@ -37,6 +38,8 @@ RULES: Final[Rules] = Rules(
         EpochLength,
         ValidatorTrees,
         VaultAllowances,
+        Rules.feature("feeds"),
+        Rules.feature("outcomes"),
         Governance,
         FeeParameters,
     ),

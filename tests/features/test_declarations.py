@@ -36,6 +36,8 @@ def test_each_optional_feature_refuses_with_its_released_code():
         one for one in FEATURE_OF.values() if one.is_in.__func__ is not Feature.is_in.__func__
     }
     assert {one.__name__: type(one.refusal()).__name__ for one in optional} == {
+        "Feeds": "NoStaking",
+        "Outcomes": "OutcomesOff",
         "AtomicOrders": "NotPerpetual",
         "Crosschain": "NoStaking",
         "Keepers": "NoStaking",

@@ -1,0 +1,3 @@
+"""Numbers and choices at a stated time, on which voters agree (docs/feeds/feeds.md)."""
+
+REQUIRES = ("perpetuals",)

@@ -1,0 +1,3 @@
+"""The rules of feeds."""
+
+from outcry.features.feeds.rules.feature import Feeds as Feeds

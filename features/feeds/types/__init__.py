@@ -1,0 +1,1 @@
+"""The records, motions, events, errors and queries of feeds."""

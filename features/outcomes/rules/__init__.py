@@ -1,0 +1,3 @@
+"""The rules of outcome markets."""
+
+from outcry.features.outcomes.rules.feature import Outcomes as Outcomes

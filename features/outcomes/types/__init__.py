@@ -1,0 +1,1 @@
+"""The actions, events, errors and queries of outcome markets."""
