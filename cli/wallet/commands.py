@@ -39,6 +39,11 @@ if TYPE_CHECKING:
     from outcry.client import Trader
     from outcry.exchange.envelope import Scope
 
+_VAULT_STOPPED = (
+    "warning: the vault has stopped for good, so free and reserved balances no longer count. "
+    "To see what it still owes you: outcry exit --dry-run"
+)
+
 app = App(
     help="Create wallets and keys, deposit money, and claim withdrawals.",
     no_args_is_help=True,
@@ -99,6 +104,8 @@ def balance(options: TraderOptions, evm: EvmOption = "", chains: ChainsOption = 
         for find in wallet_remarks:
             remarks += await find(trader.wallet, options.wallet, chains)
         balances = await _balances(trader, with_chain=bool(evm), needs_account=not (evm or remarks))
+        if (await trader.status()).evm.stopped:
+            typer.echo(_VAULT_STOPPED, err=True)
         return address, remarks, *balances
 
     with money_may_be_left():
