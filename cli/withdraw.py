@@ -132,31 +132,9 @@ def withdraw(
 
     async def work() -> dict[str, Any]:
         async with open_trader(options.node, opened, evm, account=options.account) as trader:
-            none_waits = receive and not (await trader.account(trader.address)).waiting_withdrawals
-            before = await trader.withdrawals(later=True) if receive else []
-            units = await free_amount(trader, token, amount)
-            to = None if recipient is None else await receiver_of(trader, recipient)
-            if receive and to not in (None, opened.account):
-                raise typer.BadParameter(
-                    "--receive works only for the wallet's own address; leave out --receive or --to"
-                )
-            withdrawal = trader.withdrawal(token, units, to, fee=fee)
-            wait_ms = await announce_wait(trader, token, units, yes=options.yes)
-            sending = (
-                nullcontext(await trader.withdraw(token, units, to, fee=fee))
-                if is_all(amount)  # a repetition takes what is free then, so it needs no note
-                else trader.withdrawing(withdrawal, another=another)
+            return await _send(
+                trader, options, token, amount, recipient, fee, receive=receive, another=another
             )
-            async with sending as sent:
-                result = await finish(trader, sent, wait=options.wait)
-                result |= {"amount": units, "sent_by_validators": trader.is_sent(withdrawal)}
-                result |= {"begun_ms": sent.begun_ms, "wait_ms": wait_ms}
-                if sent.begun_ms is not None and sent.receipt is None:  # it was executed earlier
-                    has_left = none_waits or result["state"] != "executed"
-                    before = _without_claim(before, withdrawal, has_left=has_left)
-                if receive:
-                    result |= await _receive(trader, before, wait_ms)
-            return result | await left_behind(trader, token, amount)
 
     with money_may_be_left(), sending_may_end(_AFTER_INTERRUPTION):
         result = run(work)
@@ -164,6 +142,45 @@ def withdraw(
         print_json(result)
     else:
         _say_withdrawn(result, token)
+
+
+async def _send(
+    trader: "Trader",
+    options: TransferOptions,
+    token: str,
+    amount: str,
+    recipient: str | None,
+    fee: str | None,
+    *,
+    receive: bool,
+    another: bool,
+) -> dict[str, Any]:
+    """Make or resume one withdrawal from the vault, and return what to report of it."""
+    none_waits = receive and not (await trader.account(trader.address)).waiting_withdrawals
+    before = await trader.withdrawals(later=True) if receive else []
+    units = await free_amount(trader, token, amount)
+    to = None if recipient is None else await receiver_of(trader, recipient)
+    if receive and to not in (None, trader.wallet.account):
+        raise typer.BadParameter(
+            "--receive works only for the wallet's own address; leave out --receive or --to"
+        )
+    withdrawal = trader.withdrawal(token, units, to, fee=fee)
+    wait_ms = await announce_wait(trader, token, units, yes=options.yes)
+    sending = (
+        nullcontext(await trader.withdraw(token, units, to, fee=fee))
+        if is_all(amount)  # a repetition takes what is free then, so it needs no note
+        else trader.withdrawing(withdrawal, another=another)
+    )
+    async with sending as sent:
+        result = await finish(trader, sent, wait=options.wait)
+        result |= {"amount": units, "sent_by_validators": trader.is_sent(withdrawal)}
+        result |= {"begun_ms": sent.begun_ms, "wait_ms": wait_ms}
+        if sent.begun_ms is not None and sent.receipt is None:  # it was executed earlier
+            has_left = none_waits or result["state"] != "executed"
+            before = _without_claim(before, withdrawal, has_left=has_left)
+        if receive:
+            result |= await _receive(trader, before, wait_ms)
+    return result | await left_behind(trader, token, amount)
 
 
 async def _preview(
