@@ -22,6 +22,7 @@ from msgspec.structs import replace
 from outcry.primitives.evm.balances import TOKENS_MAX, Balances
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.evm.eip712 import TypedMessage, vault_separator
+from outcry.primitives.evm.guard import GRACE_NOT_BEGUN
 from outcry.primitives.runtime.closing import Closing
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement.calls import arguments
@@ -54,7 +55,6 @@ OPENING = "the opening of the pool"
 RECOVERED = "recovered losses"
 
 _NOBODY = bytes(20)
-_NEVER = 2**256 - 1  # the end of a grace period that has not begun
 
 Way = Literal["claim", "exit", "refund", "open", "notes", "unlock", "settle", "collect"]
 
@@ -275,7 +275,7 @@ class Exits(Closing):
         own = next((one.index for one in requests if one.account == self.owner), oldest)
         entry = own if own != oldest and standing.now_s > self._overdue_s(own) else oldest
         ends = {one: self._view("stoppable_from(uint256)(uint256)", one) for one in {oldest, entry}}
-        announceable_s = standing.stoppable_s if ends[entry] == _NEVER else None
+        announceable_s = standing.stoppable_s if ends[entry] == GRACE_NOT_BEGUN else None
         if announceable_s is not None:
             ends[entry] = max(announceable_s, standing.now_s) + grace_s + 1
         first = min(ends, key=ends.__getitem__)

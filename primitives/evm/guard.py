@@ -18,6 +18,7 @@ from outcry.primitives.evm.eip712 import TypedMessage, vault_separator
 from outcry.primitives.evm.keccak_tree import KeccakTree
 
 GUARDED_VERSION: Final = 3  # the first version of the vault that has a guard
+GRACE_NOT_BEGUN: Final = 2**256 - 1  # the end of a grace period that nobody has announced
 SAME_TREE: Final = bytes(WORD_BYTES)
 VOTES_ITEMS_MAX: Final = 64  # in one call of the guard; more need further calls
 

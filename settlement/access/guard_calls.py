@@ -12,7 +12,7 @@ from typing import Any, Final, NamedTuple
 
 from outcry.primitives import bls
 from outcry.primitives.evm import anchors
-from outcry.primitives.evm.guard import VoteKind
+from outcry.primitives.evm.guard import GRACE_NOT_BEGUN, VoteKind
 from outcry.settlement import artifacts
 from outcry.settlement.access.connection import Connection
 from outcry.settlement.faults import ChainContradiction
@@ -21,7 +21,6 @@ from outcry.settlement.reading import BlockId, read_block, view
 from outcry.settlement.rollups import LAST_ROLLUP, RollupStatement, Signer, VaultRollup
 
 WAITING_ENTRIES_MAX: Final = 64  # later entries of the inbox are not searched for an announcement
-_NEVER: Final = 2**256 - 1
 _WORD_BITS: Final = 256
 
 
@@ -190,7 +189,7 @@ class GuardState:
                     break
                 late.append(entry)
         ends = [await self._of_vault("stoppable_from(uint256)(uint256)", entry) for entry in late]
-        return min(set(ends) - {_NEVER}, default=0)
+        return min(set(ends) - {GRACE_NOT_BEGUN}, default=0)
 
     async def _of_vault(self, function: str, *values: int) -> Any:
         return await self._view(self._chain.deployment.vault_bytes, function, *values)

@@ -3,13 +3,12 @@
 Contracts without a grace period have only the second. Errors of all functions: `ChainFault`.
 """
 
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 from outcry.features.states.settlement.connection import BoundContract, StateCall
 from outcry.features.states.settlement.state import StateContract
+from outcry.primitives.evm.guard import GRACE_NOT_BEGUN
 from outcry.settlement.reading import BlockId
-
-_NEVER: Final = 2**256 - 1
 
 
 class DeadlineStep(NamedTuple):
@@ -43,7 +42,7 @@ def _next_step(
 ) -> DeadlineStep:
     if not state.chain.plan.has_grace:
         return DeadlineStep(effect, deadline_s + 1)
-    if (end_s := contract.read("grace_end", state.number, deadline_s, at=at)) != _NEVER:
+    if (end_s := contract.read("grace_end", state.number, deadline_s, at=at)) != GRACE_NOT_BEGUN:
         return DeadlineStep(effect, end_s)
     announcement = contract.call("announce", state.number)
     return DeadlineStep(announcement, deadline_s + 1, is_announcement=True)

@@ -28,6 +28,7 @@ from outcry.features.states.types.blocks import PIECES_MAX, StateBlock
 from outcry.features.states.types.commits import CommitStatement
 from outcry.primitives import bls
 from outcry.primitives.evm.anchors import signers_table, word
+from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement.artifacts import QUORUM
 from outcry.settlement.deploying.discovery import later_token
@@ -38,7 +39,6 @@ from outcry.settlement.rollups import Signer, VaultRollup
 
 INBOX_FEE_WEI_MAX = 2 * 10**16  # as in `States.vy`; more: refused with E792
 CLOSING_GAS_MAX = 300_000  # a contract that needs more to close its state is not called
-_WIDE_VAULT = 3  # the first version with more than 32 signers
 _NO_STATE = 2**256 - 1
 
 
@@ -162,7 +162,7 @@ def _creations(chain: StatesChain, plan: QuorumPlan) -> Iterator[bytes]:
     """The creation code of each version that takes as many signers as the vault, newest first."""
     yield plan.creation(chain)
     vault = checksum_address(plan.vault)
-    if view_if_there(chain.web3, vault, "version()(uint256)", 1) < _WIDE_VAULT:
+    if view_if_there(chain.web3, vault, "version()(uint256)", 1) < GUARDED_VERSION:
         yield plan.creation(chain, 1)
 
 
