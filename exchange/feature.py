@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Any, ClassVar
 
 from outcry.aliases import keep_released_hooks
 from outcry.exchange.due import NEVER
+from outcry.exchange.types.reports import NONE_OWED
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -33,7 +34,7 @@ if TYPE_CHECKING:
     from outcry.exchange.types.events import Event
     from outcry.exchange.types.faults import ActionFault
     from outcry.exchange.types.genesis import ExchangeGenesis, Market
-    from outcry.exchange.types.reports import ValidatorReport
+    from outcry.exchange.types.reports import OwedReports, ValidatorReport
     from outcry.primitives.runtime.buffers import Buffer
     from outcry.primitives.sections import Form
 
@@ -157,6 +158,10 @@ class Feature:
         a time that is too early only costs empty blocks. This must not change any state.
         """
         return NEVER
+
+    def owed_reports(self) -> OwedReports:
+        """Return the reports that voters have owed in this epoch, for the duty "oracle"."""
+        return NONE_OWED
 
     def other_funds(self) -> Iterable[tuple[bytes, int, int]]:
         """Return the balances that refill a work allowance but are not listed in rollup blocks.

@@ -4,6 +4,7 @@ exchange.book(0), exchange.account(address), exchange.statistics()
 """
 
 from bisect import bisect_left
+from collections import Counter
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Generic
@@ -28,7 +29,7 @@ from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import Market
 from outcry.exchange.types.registration import Registration
-from outcry.exchange.types.vault_terms import first_stakers
+from outcry.exchange.types.reports import OwedReports
 from outcry.exchange.views import (
     CHECKSUM_LEVELS,
     AccountView,
@@ -54,7 +55,6 @@ from outcry.features.staking.rules.elections import Elections
 from outcry.features.staking.rules.slow_takeovers import SlowTakeovers
 from outcry.features.staking.rules.stakes import Staking
 from outcry.features.staking.rules.trees import ValidatorTrees
-from outcry.primitives.evm.guard import Staker, ValidatorTree, unpack_stakers
 from outcry.primitives.merkle import MerkleTree
 
 OFFERS_SHOWN_ITEMS_MAX = 200  # of those made to an account; older ones are on the next page
@@ -218,12 +218,11 @@ class Queries:
         trees = self.context.get(ValidatorTrees)
         return {} if trees is None else trees.kept
 
-    def stakers(self, root: bytes) -> list[Staker] | None:
-        """The validators in the guard's tree with this root; None if it is unknown or forgotten."""
-        if packed := self.validator_trees.get(root):
-            return unpack_stakers(packed)
-        founders = first_stakers(self.context.genesis, self.context.validators)
-        return founders if ValidatorTree(founders).root == root else None
+    def owed_reports(self) -> OwedReports:
+        """The reports that voters have owed to all features in this epoch."""
+        owed = [feature.owed_reports() for feature in self.context.features.values()]
+        hits = sum((Counter(one.hits) for one in owed), Counter[bytes]())
+        return OwedReports(sum(one.chances for one in owed), hits)
 
     def roster(self) -> list[Registration]:
         """Who can be elected, or still is, by ascending operator; empty without staking."""

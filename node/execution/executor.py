@@ -342,7 +342,8 @@ class Execution:
         epoch = committee = None
         if self.participation is not None:
             excused = self.upgrades.unaware if block.epoch > self.upgrades.epoch else ()
-            epoch = self.participation.before(block, excused, self.exchange.leases)
+            leases, owed_reports = self.exchange.leases, self.exchange.owed_reports
+            epoch = self.participation.before(block, excused, leases, owed_reports)
             committee = self.participation.committee
             self.groups.install(self.participation.in_force)
         self._begun = block.height, epoch

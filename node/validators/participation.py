@@ -16,7 +16,7 @@ See docs/internals/participation.md.
 from array import array
 from bisect import bisect_right
 from collections import deque
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 
 from msgspec import structs
@@ -42,10 +42,12 @@ from outcry.consensus.upgrades import FIRST_VERSION
 from outcry.exchange import EpochInput, Exchange, Registration
 from outcry.exchange.types.block import ScoredEpochInput
 from outcry.exchange.types.network import FIRST_EPOCH, NetworkGenesis
+from outcry.exchange.types.reports import NONE_OWED, OwedReports
 from outcry.features.leases.rules import Leases
 from outcry.node.validators.beacon import Seed, Seeds, mix
 from outcry.node.validators.challenges import Challenges, Shown
 from outcry.node.validators.epoch_inputs import candidates_of, epoch_input, with_scores
+from outcry.node.validators.owed_reports import with_owed_reports
 from outcry.node.validators.remembered import (
     ElectionRecord,
     EpochRecord,
@@ -262,7 +264,11 @@ class Participation:
         return self._standings
 
     def before(
-        self, block: Block, excused: Collection[bytes] = (), leases: Leases | None = None
+        self,
+        block: Block,
+        excused: Collection[bytes] = (),
+        leases: Leases | None = None,
+        owed_reports: Callable[[], OwedReports] = lambda: NONE_OWED,
     ) -> EpochInput | None:
         """The exchange's epoch input for this block; None within an epoch.
 
@@ -281,6 +287,7 @@ class Participation:
                 self.proofs.append(Proof(block.height, evidence, member))
         begun = None
         if measured is not None:
+            measured = with_owed_reports(measured, owed_reports())
             self.challenges.epoch_ms = self.epoch_ms
             judgement = self._judge(measured, members, excused)
             self.reports.append(EpochReport(opening, members, measured, judgement, shown))

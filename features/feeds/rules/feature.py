@@ -22,7 +22,7 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.events import NO_SOURCE
-from outcry.exchange.types.reports import ValidatorReport
+from outcry.exchange.types.reports import OwedReports, ValidatorReport
 from outcry.exchange.types.resolutions import MotionRefused
 from outcry.exchange.types.scopes import NOBODY
 from outcry.features.feeds.rules.averages import Average, Averages
@@ -104,6 +104,9 @@ class Feeds(StakedFeature):
                 assert isinstance(terms, FeedTerms)
                 if self.context.time_ms >= terms.at_ms and (value is None or terms.allows(value)):
                     self.reported[number][holders[validator]] = value
+
+    def owed_reports(self) -> OwedReports:
+        return OwedReports(self.chances, self.hits)
 
     def due_ms(self) -> int:
         return min(self.table.deadlines.next_ms, self.averages.beginnings.next_ms)

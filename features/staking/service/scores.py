@@ -312,6 +312,10 @@ def _score_view(
     if before is None and judged.before is not None and is_silent(duties):
         before = after.score  # silence has left the score as it was, and so has cost no power
     misses = look.misses[operator] if look is not None and look.last == judged.last else None
+    note = _note(judged, look)
+    if look and misses and look.measured.duties[operator].get("oracle") != duties.get("oracle"):
+        misses = {**misses, "oracle": []}
+        note = "the duty oracle shows the deadlines of feeds, not prices: see outcry feed list"
     verdict = next((item for item in judgement.verdicts if item.operator == operator), None)
     return responses.ScoreView(
         operator="0x" + operator.hex(),
@@ -336,7 +340,7 @@ def _score_view(
         verdict=None
         if verdict is None
         else responses.VerdictView(verdict.reason, verdict.slash_ppm, verdict.jailed),
-        note=_note(judged, look),
+        note=note,
     )
 
 

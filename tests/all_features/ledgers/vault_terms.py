@@ -11,6 +11,7 @@ from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.guard import SAME_TREE, Staker, ValidatorTree, decode_terms
 from tests.all_features.findings import require
 from tests.all_features.ledger import STAKE, Ledger
+from tests.exchange.guard.stakers import stakers_of
 
 DAY_MS = 86_400_000
 TREE_BLOCKS = 12  # enough to hash a tree, even with small limits
@@ -80,11 +81,11 @@ class TermsReader:
         exchange, roots = self._exchange, self._roots
         for (_, older), (replaced_ms, _) in pairwise(roots):
             is_used = exchange.time_ms < replaced_ms + 13 * DAY_MS
-            require(not is_used or exchange.stakers(older), "a tree in use was forgotten")
+            require(not is_used or stakers_of(exchange, older), "a tree in use was forgotten")
         if root == SAME_TREE:
             self._check_current()
             return
-        stakers = exchange.stakers(root)
+        stakers = stakers_of(exchange, root)
         require(ValidatorTree(stakers).root == root, "its tree has other validators")
         require(stakers != self._tree, "it repeats the tree")
         require(any(stakers == had for _, had in self._stakes), "there never were such stakes")

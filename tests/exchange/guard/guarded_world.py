@@ -5,6 +5,7 @@ from msgspec.structs import replace
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.vault_terms import first_allowances
 from outcry.primitives.evm.guard import SAME_TREE, decode_terms
+from tests.exchange.guard.stakers import stakers_of
 from tests.exchange.staking.elected_world import DAY_MS, ElectedWorld
 
 FLOOR = 10**6
@@ -36,4 +37,4 @@ class GuardedWorld(ElectedWorld):
 
     def stakes(self):
         """The stake of each operator in the newest tree."""
-        return {one.operator: one.stake for one in self.exchange.stakers(self.roots[-1])}
+        return {one.operator: one.stake for one in stakers_of(self.exchange, self.roots[-1])}

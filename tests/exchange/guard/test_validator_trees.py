@@ -12,6 +12,7 @@ from outcry.features.staking.types.delegation import Delegate, Unbond
 from outcry.primitives.evm.guard import Staker, ValidatorTree
 from tests.exchange import world as worlds
 from tests.exchange.guard.guarded_world import GuardedWorld
+from tests.exchange.guard.stakers import stakers_of
 from tests.exchange.staking.elected_world import DAY_MS, FOUNDERS, STAKE
 from tests.exchange.staking.staking_world import VALIDATORS
 from tests.exchange.world import NETWORK, make_genesis, observed, restored
@@ -34,15 +35,15 @@ def test_the_founders_tree_stays_while_no_stake_changes(world):
     world.wait(2)
     founders = first_stakers(world.exchange.genesis, VALIDATORS)
     assert world.roots == []
-    assert world.exchange.stakers(ValidatorTree(founders).root) == founders
-    assert world.exchange.stakers(b"r" * 32) is None
+    assert stakers_of(world.exchange, ValidatorTree(founders).root) == founders
+    assert stakers_of(world.exchange, b"r" * 32) is None
 
 
 def test_without_staking_the_validators_keys_vote_by_power():
     exchange = Exchange(make_genesis(vault_version=3), NETWORK, VALIDATORS)
     exchange.upgrade_to(9)
     stakers = [Staker(one.evm, one.evm, one.power) for one in VALIDATORS]
-    assert exchange.stakers(ValidatorTree(stakers).root) == stakers
+    assert stakers_of(exchange, ValidatorTree(stakers).root) == stakers
     assert exchange.rollups.cut().terms == b""
 
 
@@ -88,7 +89,7 @@ def test_a_large_tree_is_hashed_over_several_blocks_and_through_a_restart(world,
     assert (world.roots, world.exchange.context.the(trees.ValidatorTrees).due_ms()) == ([], NOW)
     world.begin(world.envelope(FIRST, TopUp(5)))
     (root,) = world.roots
-    assert ValidatorTree(world.exchange.stakers(root)).root == root
+    assert ValidatorTree(stakers_of(world.exchange, root)).root == root
     assert world.stakes()[FIRST] == STAKE + 1
 
 
