@@ -101,12 +101,12 @@ _NEXT: Final = "look the code up in docs/errors.md"  # for a fault that does not
 
 
 def status_of(fault: RemoteFault) -> int:
-    """The HTTP status of a fault."""
+    """The HTTP status of a fault. A feature's fault can declare its `http_status`."""
     if isinstance(fault, RequestFault):
         return fault.status
     if isinstance(fault, ChainFault):  # the EVM chain did not do its part
         return 503
-    return _BY_CODE.get(fault.code, _MALFORMED)
+    return _BY_CODE.get(fault.code, getattr(fault, "http_status", _MALFORMED))
 
 
 def refusal_of(fault: RemoteFault) -> Refusal:

@@ -67,14 +67,18 @@ async def prove_lock(call: Call[queries.LockProofQuery, Nothing]) -> responses.L
     """A lock in a signed state. Errors: `UnknownLock`."""
     proofs, table = call.node.service(CrosschainService).proofs, _table(call)
     find = partial(table.placed, unhexed(call.parameters.lock))
-    return await proofs.prove(table, table.tree, find, call.parameters.since_ms)
+    return responses.LockProofView(*await proofs.prove(table.tree, find, _since_ms(call)))
 
 
 async def prove_absence(call: Call[queries.LockProofQuery, Nothing]) -> responses.LockProofView:
     """The gap that has an id, or that ends with it if the lock exists. Errors: `UnknownLock`."""
     proofs, table = call.node.service(CrosschainService).proofs, _table(call)
     find = partial(table.gap_below, unhexed(call.parameters.lock))
-    return await proofs.prove(table, table.gaps, find, call.parameters.since_ms)
+    return responses.LockProofView(*await proofs.prove(table.gaps, find, _since_ms(call)))
+
+
+def _since_ms(call: Call[queries.LockProofQuery, Nothing]) -> int:
+    return queries.signed_since(min(call.parameters.since_ms, call.node.time_ms()))
 
 
 def _table(call: Call[queries.LockProofQuery, Nothing]) -> LockTable:

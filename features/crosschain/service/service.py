@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING, Final
 
 from outcry.features.crosschain.rules import Locks
 from outcry.features.crosschain.service.mailbox import SwapMailbox
-from outcry.features.crosschain.service.proofs import LockProofs
 from outcry.features.crosschain.service.relay import TOPIC, SwapRelay
 from outcry.features.crosschain.service.tables import LockRow
+from outcry.node.api.routes.signed_states import SignedStates
 from outcry.node.service import Service
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
 from outcry.storage import ChainRecord
@@ -40,7 +40,8 @@ class CrosschainService(Service):
 
     def __init__(self, node: "Node") -> None:
         super().__init__(node)
-        self.mailbox, self.proofs = SwapMailbox(), LockProofs(node)
+        self.mailbox = SwapMailbox()
+        self.proofs = SignedStates(node, lambda: node.exchange.context.the(Locks).table.tree.root)
         self.relay = SwapRelay(node, self.mailbox)
 
     async def run(self) -> None:
@@ -49,7 +50,7 @@ class CrosschainService(Service):
     def at_checkpoint(self, record: ChainRecord) -> None:
         locks = self._node.exchange.context.get(Locks)
         if locks is not None and locks.solvers.records:
-            self.proofs.keep_state(locks.table)
+            self.proofs.keep_state()
         for row in record.rows_of(LockRow):
             self.mailbox.answer(row.lock)
 

@@ -7,6 +7,7 @@ class UnknownFeed(ActionFault, code="E314"):
     """There is no such feed, or it has ended and left the state."""
 
     advice = "choose one that outcry feed list shows"
+    http_status = 404
 
 
 class AverageRefused(ActionFault, code="E315"):

@@ -1,5 +1,7 @@
 """The API's queries about feeds."""
 
+from typing import Literal
+
 import msgspec
 
 from outcry.answers.parameters import ROWS_DEFAULT, GivenNumber, Limit
@@ -9,10 +11,10 @@ from outcry.features.feeds.types.records import FeedState
 
 
 class FeedsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Selects among the feeds in the state. Without `averages`, those of indexes are left out."""
+    """Selects among the feeds in the state. `averages=false` leaves out those of indexes."""
 
     state: FeedState | None = None
-    averages: bool = True
+    averages: Literal["true", "false"] = "true"
     before: GivenNumber | None = None
     limit: Limit = ROWS_DEFAULT
 

@@ -114,4 +114,5 @@ class OutcomeMarkets:
         count(self.bonds, (market.opener, self._collateral.token), -market.bond)
         self._context.money.release(market.opener, self._collateral.token, market.bond)
         fields = market.number, market.yes_ticks, market.bond
-        self._context.engine.emit(OutcomeEnded(NO_SOURCE, market.opener.address, *fields))
+        history = feed, market.target, market.last_ticks, market.volume
+        self._context.engine.emit(OutcomeEnded(NO_SOURCE, market.opener.address, *fields, *history))

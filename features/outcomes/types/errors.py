@@ -7,6 +7,7 @@ class UnknownOutcome(ActionFault, code="E379"):
     """There is no such outcome market, or it has paid out and left the state."""
 
     advice = "choose one that outcry outcome list shows"
+    http_status = 404
 
 
 class OutcomeClosed(ActionFault, code="E380"):
@@ -25,6 +26,7 @@ class OutcomesOff(ActionFault, code="E382"):
     """The network has no outcome markets, or its operators have switched them off."""
 
     advice = "sell the contracts that you hold, or wait for their results"
+    http_status = 409
 
 
 class ContractsShort(ActionFault, code="E383"):

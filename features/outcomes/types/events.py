@@ -67,8 +67,15 @@ class OutcomePaid(AccountEvent, tag=325):
 
 
 class OutcomeEnded(AccountEvent, tag=326):
-    """A market has paid all holders, `yes_ticks` for each Yes, and its opener's bond is free."""
+    """A market has paid all holders, `yes_ticks` for each Yes, and its opener's bond is free.
+
+    The market leaves the state, so the other fields have what its history needs.
+    """
 
     outcome: Unsigned
     yes_ticks: Unsigned
     bond: Unsigned
+    feed: Unsigned
+    target: int
+    last_ticks: Unsigned
+    volume: Unsigned
