@@ -362,11 +362,12 @@ class Execution:
         if epoch and self.participation and self.upgrades.version >= BALLOTS_VERSION:
             epoch = self.participation.with_scores(epoch)
         observations, prices, reports = [], [], []
+        is_legacy = self.upgrades.version < BALLOTS_VERSION
         for link in block.links:
             observation = self._observation(link.observation)
             if observation is not None:
                 observations.append((link.author, observation))
-            if link.answer and (reported := decode_prices(link.answer)):
+            if link.answer and (reported := decode_prices(link.answer, is_legacy=is_legacy)):
                 prices.append(Reported(link.author, link.time_ms, reported))
             elif link.answer and (report := decode_report(link.answer)):
                 reports.append((link.author, report))
