@@ -13,6 +13,7 @@ from urllib.parse import quote
 
 import msgspec
 
+from outcry import features
 from outcry.client.amounts import milliseconds
 from outcry.client.faults import ForgedMessage, RefusedByNode
 from outcry.client.markets.words import market_symbol
@@ -88,8 +89,10 @@ class AllSaid(msgspec.Struct, frozen=True):
 
 def room_name(text: str) -> str:
     """Return a room's canonical name, such as `#pit`, `listing-7` or a market symbol."""
-    is_lower_case = re.match(r"#|(listing|proposal)-[0-9]+\Z", text)
-    return text.lower() if is_lower_case else market_symbol(text)
+    numbered = re.fullmatch("([a-z]+)-[0-9]+", text)
+    if numbered and numbered[1] in features.room_prefixes():
+        return text
+    return text.lower() if text.startswith("#") else market_symbol(text)
 
 
 def room_path(room: str) -> str:

@@ -84,7 +84,7 @@ def join(
             await check_room(place)
             await place.enter()
             has_market = not (
-                place.name.startswith(("#", "listing-", "proposal-")) or is_private(room)
+                place.name.startswith("#") or place.name.islower() or is_private(room)
             )
             traded = market.upper() or (place.name if has_market else "")
             session = Session(

@@ -1,1 +1,3 @@
 """Proposals that change the parameters of a network (docs/operations/governance.md)."""
+
+ROOM_PREFIX = "proposal"

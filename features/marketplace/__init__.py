@@ -1,3 +1,4 @@
 """The marketplace: listings of goods and services, purchases in escrow, disputes and reviews."""
 
 REQUIRES = ("amm", "credentials", "leases", "names", "pricing", "staking")
+ROOM_PREFIX = "listing"

@@ -1,3 +1,4 @@
 """Fully collateralised markets on the outcomes of feeds (docs/feeds/outcomes.md)."""
 
 REQUIRES = ("credentials", "feeds", "perpetuals", "pricing", "staking")
+ROOM_PREFIX = "outcome"

@@ -24,7 +24,7 @@ SLACK = {"SQL steps": 50, "lines": 50, "bytes written": 1 << 16}  # SQLite write
 # A bounded window of history is full only after hours or days, so the test shrinks each one.
 CONSTANTS = {
     "features.crosschain.rules.locks.SHARE_KEPT_MS": 3_600_000,
-    "features.crosschain.service.proofs.STATES_ITEMS_MAX": 1,
+    "features.feeds.rules.feature.KEPT_MS": 3_600_000,
     "features.marketplace.rules.purchases.PURCHASES_ITEMS_MAX": 2,
     "node.agreement.flush.JOURNAL_PRUNE_WRITES": 1,
     "node.agreement.flush.KEPT_SLOTS_ITEMS": {
@@ -39,6 +39,7 @@ CONSTANTS = {
     "node.api.recent.PAUSE_TIMES_MIN": 0,
     "node.api.routes.activity.ENDED_ORDERS_MAX": 8,
     "node.api.routes.activity.FILLS_ITEMS_MAX": 8,
+    "node.api.routes.signed_states.STATES_ITEMS_MAX": 1,
     "node.history.service.BUSY_ROWS": 10**9,  # another process would have the usual constants
     "node.orders.mempool.EXECUTED_HEIGHTS_MAX": 30,
     "node.risk.assessment.DAYS_MAX": 2,

@@ -46,12 +46,17 @@ class Collateral:
         self.units += units
 
     def add(
-        self, market: OutcomeMarket, account: Account, answer: OutcomeAnswer, size: int
-    ) -> None:
-        """Give an account contracts, or below zero take some. No empty position is kept."""
+        self, market: OutcomeMarket, account: Account, answer: OutcomeAnswer, size: int, paid: int
+    ) -> int:
+        """Give an account contracts for `paid` units, or below zero take some; return their cost.
+
+        Those that leave cost the average, rounded up. No empty position is kept.
+        """
         own = self.positions.setdefault(account, {})
         if market not in own:
             own[market] = market.positions[account] = OutcomePosition()
+        cost = paid if size >= 0 else own[market].cost[answer] * size // own[market].held[answer]
+        own[market].cost[answer] += cost
         own[market].held[answer] += size
         if answer == "yes":
             market.interest += size
@@ -60,6 +65,7 @@ class Collateral:
             del own[market], market.positions[account]
         if not own:
             del self.positions[account]
+        return abs(cost)
 
     def redeem_pairs(self, market: OutcomeMarket, account: Account, source: bytes) -> None:
         """Pay for the pairs of Yes and No that an account has free. Effects: `OutcomePaid`."""
@@ -83,8 +89,7 @@ class Collateral:
     ) -> None:
         yes, no = sizes
         units = market.payout_ticks(yes, no) * self.tick_units
-        self.add(market, account, "yes", -yes)
-        self.add(market, account, "no", -no)
+        cost = self.add(market, account, "yes", -yes, 0) + self.add(market, account, "no", -no, 0)
         self.pay_in(account, -units)
-        paid = OutcomePaid(source, account.address, market.number, yes, no, units, reason)
+        paid = OutcomePaid(source, account.address, market.number, yes, no, units, reason, cost)
         self._context.engine.emit(paid)

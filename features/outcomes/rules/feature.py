@@ -329,9 +329,9 @@ class Outcomes(Custodian):
         for kept in record.markets:
             terms = self._feeds.table.find(kept.feed), kept.target, accounts[kept.opener], kept.bond
             market = OutcomeMarket(kept.number, *terms, kept.last_ticks, kept.volume)
-            for index, yes, no in kept.positions:
-                self.collateral.add(market, accounts[index], "yes", yes)
-                self.collateral.add(market, accounts[index], "no", no)
+            for index, yes, no, yes_cost, no_cost in kept.positions:
+                self.collateral.add(market, accounts[index], "yes", yes, yes_cost)
+                self.collateral.add(market, accounts[index], "no", no, no_cost)
             self.markets.add(market, kept.due_ms)
         for one in record.orders:
             names = one.number, accounts[one.account], self.markets.find(one.outcome)

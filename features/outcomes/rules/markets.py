@@ -12,10 +12,11 @@ Subject = tuple[str, int]
 
 @dataclass(slots=True)
 class OutcomePosition:
-    """The contracts that an account has `held` by answer, and those `offered` in its orders."""
+    """By answer, the contracts `held`, their `cost` in units, and those `offered` in orders."""
 
     held: dict[OutcomeAnswer, int] = field(default_factory=lambda: {"yes": 0, "no": 0})
     offered: dict[OutcomeAnswer, int] = field(default_factory=lambda: {"yes": 0, "no": 0})
+    cost: dict[OutcomeAnswer, int] = field(default_factory=lambda: {"yes": 0, "no": 0})
 
     def free(self, answer: OutcomeAnswer) -> int:
         """The contracts that the account can still offer."""

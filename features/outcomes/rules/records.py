@@ -10,7 +10,7 @@ from outcry.primitives.codec import Bytes20, Record, Unsigned
 
 
 class OutcomeMarketRecord(Record):
-    """A market. Its `positions` are account, Yes and No, in the order in which they are paid."""
+    """A market. Its `positions` are account, Yes, No and their costs, in the order of payouts."""
 
     number: Unsigned
     feed: Unsigned
@@ -20,15 +20,15 @@ class OutcomeMarketRecord(Record):
     last_ticks: Unsigned
     volume: Unsigned
     due_ms: Unsigned | None
-    positions: list[tuple[Unsigned, Unsigned, Unsigned]]
+    positions: list[tuple[Unsigned, Unsigned, Unsigned, Unsigned, Unsigned]]
 
     @classmethod
     def of(cls, market: OutcomeMarket, due_ms: int | None) -> Self:
         """The record of a market."""
         terms = market.number, market.feed.number, market.target, market.opener.index, market.bond
         positions = [
-            (account.index, position.held["yes"], position.held["no"])
-            for account, position in market.positions.items()
+            (account.index, one.held["yes"], one.held["no"], one.cost["yes"], one.cost["no"])
+            for account, one in market.positions.items()
         ]
         return cls(*terms, market.last_ticks, market.volume, due_ms, positions)
 

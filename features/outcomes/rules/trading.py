@@ -159,12 +159,12 @@ class OutcomeTrading:
         self._reserve(order, -size)
         order.remaining -= size
         collateral.pay_in(account, sign * units)
-        collateral.add(order.market, account, order.answer, sign * size)
+        cost = collateral.add(order.market, account, order.answer, sign * size, units)
         if fee:
             context.money.take(account, collateral.token, fee)
             context.the(Fees).collect(collateral.token, fee)
         names = source, account.address, order.market.number, order.number
-        terms = order.side, order.answer, price, size, units, fee
+        terms = order.side, order.answer, price, size, units, fee, cost
         context.engine.meter.add(ORDER_WORK)
         context.engine.emit(OutcomeFilled(*names, *terms, is_taker=order.number == trade.taker))
 

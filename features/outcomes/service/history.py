@@ -52,10 +52,11 @@ class OutcomeRecorder(Recorder):
 def _entry_row(record: ChainRecord, event: OutcomeFilled | OutcomePaid) -> OutcomeEntryRow:
     names = record.block.height, record.block.time_ms, event.account, event.outcome
     if isinstance(event, OutcomePaid):
-        return OutcomeEntryRow(*names, event.reason, event.yes, event.no, event.units)
+        return OutcomeEntryRow(*names, event.reason, event.yes, event.no, event.units, event.cost)
     sizes = (event.size, 0) if event.answer == "yes" else (0, event.size)
     ticks = ticks_of(event.answer, event.price) if event.is_taker else 0
-    return OutcomeEntryRow(*names, event.side.name.lower(), *sizes, event.units, event.fee, ticks)
+    amounts = event.units, event.cost, event.fee
+    return OutcomeEntryRow(*names, event.side.name.lower(), *sizes, *amounts, ticks)
 
 
 RECORDERS = [OutcomeRecorder()]

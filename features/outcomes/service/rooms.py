@@ -8,15 +8,16 @@ import re
 from typing import Final
 
 from outcry.chat.discussions import DiscussionState
+from outcry.features.outcomes import ROOM_PREFIX
 from outcry.features.outcomes.rules import Outcomes
 from outcry.node.service import Service
 
-_ROOM: Final = re.compile("outcome-([1-9][0-9]*)")
+_ROOM: Final = re.compile(f"{ROOM_PREFIX}-([1-9][0-9]{{0,18}})")
 
 
 def outcome_room(number: int) -> str:
     """The name of a market's room."""
-    return f"outcome-{number}"
+    return f"{ROOM_PREFIX}-{number}"
 
 
 class OutcomeRooms(Service):

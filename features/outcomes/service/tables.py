@@ -21,7 +21,7 @@ class PaidOutcomeRow(NamedTuple):
 
 
 class OutcomeEntryRow(NamedTuple):
-    """An account's fill or payout.
+    """An account's fill or payout: contracts for `units`, which it had bought for `cost`.
 
     A taker's fill also stands for the trade. Only there, `trade_ticks` has the price of Yes.
     """
@@ -34,9 +34,15 @@ class OutcomeEntryRow(NamedTuple):
     yes_size: int
     no_size: int
     units: int
+    cost: int
     fee: int = 0
     trade_ticks: int = 0
     position: int = 0
+
+    @property
+    def sign(self) -> int:
+        """1 if the account has got the contracts, and -1 if it has given them up."""
+        return 1 if self.kind == "buy" else -1
 
 
 PAID: Final = Table("paid_outcomes", PaidOutcomeRow, retention="long")

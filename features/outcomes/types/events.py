@@ -1,9 +1,13 @@
-"""The events of outcome markets. Prices are an answer's own, and units are the margin token's."""
+"""The events of outcome markets. Prices are an answer's own, and units are the margin token's.
+
+A `cost` is what the account has paid for the event's contracts, at its average price, without fees.
+"""
 
 from typing import Literal
 
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.events import AccountEvent
+from outcry.exchange.types.events.base import Posting, PostingContext
 from outcry.features.outcomes.types.actions import OutcomeAnswer
 from outcry.primitives.codec import Unsigned
 
@@ -40,7 +44,12 @@ class OutcomeFilled(AccountEvent, tag=323):
     size: Unsigned
     units: Unsigned
     fee: Unsigned
+    cost: Unsigned
     is_taker: bool
+
+    def postings(self, context: PostingContext, /) -> list[Posting]:
+        units = -self.units if self.side is Side.BUY else self.units
+        return [(self.account, context.margin_token, units)]
 
 
 class OutcomeOrderClosed(AccountEvent, tag=324):
@@ -64,6 +73,10 @@ class OutcomePaid(AccountEvent, tag=325):
     no: Unsigned
     units: Unsigned
     reason: Literal["pairs", "result", "void"]
+    cost: Unsigned
+
+    def postings(self, context: PostingContext, /) -> list[Posting]:
+        return [(self.account, context.margin_token, self.units)] if self.units else []
 
 
 class OutcomeEnded(AccountEvent, tag=326):

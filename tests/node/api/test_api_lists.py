@@ -36,6 +36,7 @@ from outcry.features.amm.types.queries import DEPTH_MARKETS_MAX
 from outcry.features.amm.types.terms import OWNER_POSITIONS_MAX, SPONSORS_MAX
 from outcry.features.credentials.rules.feature import CLAIMS_PER_OWNER_ITEMS_MAX, ISSUERS_ITEMS_MAX
 from outcry.features.credentials.types.requirements import COUNTRIES_ITEMS_MAX
+from outcry.features.feeds.types.records import ARGUMENTS_ITEMS_MAX, CHOICES_ITEMS_MAX
 from outcry.features.funds.types.terms import FUNDS_MAX, LEVELS
 from outcry.features.governance.rules import ENDED_ITEMS_MAX, SCHEDULED_ITEMS_MAX
 from outcry.features.governance.types.actions import CHANGES_ITEMS_MAX
@@ -48,6 +49,8 @@ from outcry.features.marketplace.types import actions as shop
 from outcry.features.marketplace.types.terms import PREMIUM_VARIANTS_ITEMS_MAX, Category
 from outcry.features.moderation.rules.reports import LISTING_REPORTS_MAX
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX
+from outcry.features.outcomes.rules.trading import POSITIONS_ITEMS_MAX
+from outcry.features.outcomes.types.actions import CONTRACT_TICKS
 from outcry.features.proven.rules.succession import EARLIER_STATES_ITEMS_MAX
 from outcry.features.proven.service.routes import SHOWN_FILLS_MAX
 from outcry.features.proven.service.views import SHOWN_BLOCKS_MAX
@@ -86,6 +89,7 @@ CURSORS = {
         MarginHistory.entries RoundsView.rounds Rollups.rollups Messages.messages
         LiquidityHistory.entries ServicePayments.payments LockHistory.locks
         ProvenTrades.trades ProvenOrders.orders ProvenHistory.entries
+        FeedList.feeds OutcomeList.outcomes OutcomeTrades.trades OutcomeHistory.entries
         PurchaseList.purchases ReviewList.reviews""",
     "after": """BidsView.bids BlockDetail.transactions RollupDetail.withdrawals LeasesOfFile.leases
         ReportQueuePage.listings PendingLocks.locks SolverRequests.requests AccountFills.fills
@@ -169,6 +173,12 @@ BOUNDS = [
     (VALIDATORS_ITEMS_MAX, "ProposalView.operators"),
     (CHANGES_ITEMS_MAX, "ProposalView.changes"),
     (MARKETS_EVER_ITEMS_MAX, "ParameterList.parameters"),  # listed spot markets have none
+    (ARGUMENTS_ITEMS_MAX, "FeedView.arguments"),
+    (CHOICES_ITEMS_MAX, "FeedView.choices"),
+    (VALIDATORS_ITEMS_MAX, "FeedReports.reports"),
+    (CONTRACT_TICKS, "OutcomeBookView.bids OutcomeBookView.asks"),
+    (POSITIONS_ITEMS_MAX + OPEN_ORDERS_PER_ACCOUNT_MAX, "OutcomeAccountView.positions"),
+    (OPEN_ORDERS_PER_ACCOUNT_MAX, "OutcomeAccountView.orders"),
     (TIERS_ITEMS_MAX, "FeesView.tiers"),
     (PEERS_MAX, "Status.peers"),
     (ANNOUNCED_ITEMS_MAX, "P2pView.addresses"),
@@ -214,7 +224,7 @@ FIXED = """DirectoryView.nodes ChainView.endpoints VaultView.abi VaultView.guard
     Errors.errors ProofView.path Horizons.archives GraphQLResult.extensions
     UdfConfig.supported_resolutions UdfConfig.symbols_types
     UdfSymbol.supported_resolutions UdfSymbol.intraday_multipliers
-    IceServers.servers IceServer.urls LockProofView.path
+    IceServers.servers IceServer.urls LockProofView.path FeedProofView.path
     OwnerHoldings.holdings OwnerHoldings.expected OwnerHoldings.unread LedgerPage.unrealised
     RiskView.days PerpetualView.tiers OracleView.sources ValidatorView.unbonding ScoreView.duties
     ShopView.listings PurchaseView.reviews PurchasePartyView.steps"""

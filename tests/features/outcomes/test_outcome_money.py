@@ -1,0 +1,89 @@
+"""Outcome markets in an owner's holdings, PnL and ledger."""
+
+from datetime import UTC
+from decimal import Decimal
+
+import pytest
+
+from outcry.client.ledger.formats import FORMATS
+from outcry.features.outcomes.types.actions import OpenOutcome
+from outcry.storage import DAY_MS
+from tests.all_features.ledgers.owner_ledgers import ledger_of
+from tests.features.outcomes.local import add_feed, advance_to, decide, next_stage, send, trader_of
+from tests.features.outcomes.world import buy, sell
+
+pytestmark = pytest.mark.long
+
+DOLLAR = 10**6
+
+
+@pytest.fixture
+def traders(outcry_node):
+    """Carol has opened a market. Alice has made 10 Yes at 60, and Bob has taken No."""
+    node = outcry_node
+    add_feed(node, closes_ms=5 * DAY_MS, at_ms=5 * DAY_MS + 1, deadline_ms=5 * DAY_MS + 60_000)
+    with trader_of(node) as alice, trader_of(node) as bob, trader_of(node) as carol:
+        send(carol, OpenOutcome(1, 10, DOLLAR))
+        send(alice, buy(10, "yes", 60))
+        send(bob, buy(10, "no", 40))
+        yield alice, bob, carol
+
+
+def places(trader):
+    return {row.place: row.units / DOLLAR for row in trader.holdings(trader.address).holdings}
+
+
+def profit(trader, days=30):
+    return trader.holdings(trader.address, pnl_days=days).pnl.profit / DOLLAR
+
+
+def checked_ledger(local, trader):
+    """The entries of a ledger, oldest first, which add up to the holdings."""
+    total, node = trader.holdings(trader.address).total, local._validator.node
+    entries = ledger_of(node.index, node.exchange, trader.address)
+    assert sum(amount for one in entries for _, amount in one.changes()) * DOLLAR == total
+    return entries[::-1]
+
+
+def changes(entries):
+    return [(one.type, str(amount)) for one in entries[1:] for _, amount in one.changes()]
+
+
+def test_a_purchase_an_order_and_a_bond_lose_nothing_but_fees(outcry_node, traders):
+    alice, _, carol = traders
+    send(alice, buy(10, "yes", 20), sell(5, "yes", 90))
+    assert places(alice) == {"balance": 992, "orders": 2, "outcome": 6}
+    assert places(carol) == {"balance": 899, "bond": 100}
+    assert [profit(one) for one in traders] == [0, -0.01, -1]
+    assert changes(checked_ledger(outcry_node, carol)) == [("outcome opening fee", "-1")]
+
+
+def test_a_days_profit_counts_from_the_last_trade_before_it(outcry_node, traders):
+    alice, bob, carol = traders
+    for price in 70, 90:
+        advance_to(outcry_node, (outcry_node.time_ms // DAY_MS + 1) * DAY_MS + 60_000)
+        send(carol, buy(1, "yes", price))
+        send(bob, buy(1, "no", 100 - price))
+    assert [profit(alice, days) for days in (1, 2, 30)] == [2, 3, 3]
+    assert changes(checked_ledger(outcry_node, alice))[-1] == ("unrealised", "3")
+
+
+@pytest.mark.parametrize(("value", "result"), [(11, "3"), (10, "-7"), (None, "-2")])
+def test_sales_and_payouts_realise_their_proceeds_less_the_average_cost(
+    outcry_node, traders, value, result
+):
+    alice, bob, carol = traders
+    send(alice, buy(10, "yes", 80), sell(5, "yes", 90), buy(5, "no", 5))
+    send(bob, buy(10, "no", 20))
+    send(carol, buy(10, "yes", 95))
+    decide(outcry_node, 1, value)
+    assert profit(alice) == 2.25 + int(result)
+    checked_ledger(outcry_node, alice)
+    next_stage(outcry_node, 1)
+
+    entries, *_ = [checked_ledger(outcry_node, one) for one in traders]
+    realised = [amount for kind, amount in changes(entries) if kind != "outcome purchase"]
+    assert realised == ["1", "1.25", result]
+    assert profit(alice) == 2.25 + int(result)
+    rows = [row for one in entries[1:] for row in FORMATS["koinly"].rows(one, UTC)]
+    assert [Decimal(row[3] or f"-{row[1]}") for row in rows] == list(map(Decimal, realised))
