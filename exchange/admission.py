@@ -110,7 +110,10 @@ class Unproved:
 
 def are_exits(actions: Sequence[Action]) -> bool:
     """Whether all of these cancel orders, get money out, or keep their owner from losing any."""
-    return all(type(action) in _EXITS or action.only_releases() for action in actions)
+    return all(
+        (type(action) in _EXITS and not action.adds_risk()) or action.only_releases()
+        for action in actions
+    )
 
 
 def admit(wire: bytes, domain: Domain) -> Admitted:

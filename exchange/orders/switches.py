@@ -19,6 +19,7 @@ from outcry.exchange.types.actions import SWITCH_MS_MAX, CancelAfter
 from outcry.exchange.types.events import SwitchSet, SwitchWorked
 from outcry.exchange.types.faults import SwitchTooShort
 from outcry.primitives.codec import Bytes32, Record, Unsigned
+from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.primitives.sections import Form
 
 SWITCH_MS_MIN = 5_000  # less, unless it is 0, is refused with E241: a few blocks are no silence
@@ -85,11 +86,15 @@ class Switches(Feature):
         context, commitments = self.context, self.context.the(Commitments)
         left = CANCELLED_PER_BLOCK_ITEMS_MAX
         for account, index in self._silent.take(context.time_ms, CANCELLED_PER_BLOCK_ITEMS_MAX):
-            left -= 1 + account.open_count + len(account.waiting) + len(commitments.closed)
+            cost = 1 + account.open_count + len(account.waiting) + len(commitments.closed)
+            work = context.engine.meter.work
             context.touched.add(account)
             context.engine.emit(SwitchWorked(account.address))
             request = ActionContext(account, CancelAfter(0), self._sources.pop(index), 0)
             commitments.cancel_everywhere(request)
+            if context.version >= BALLOTS_VERSION:  # only the meter knows of features' own orders
+                cost = max(cost, context.engine.meter.work - work)
+            left -= cost
             if left <= 0:
                 return
 

@@ -73,6 +73,10 @@ class Action(Record):
         """Whether it only frees its account's reserved money, and so may go on during a pause."""
         return False
 
+    def adds_risk(self) -> bool:
+        """Whether it is no exit for the allowance of work, although others of its kind are."""
+        return False
+
 
 class Side(IntEnum):
     BUY = 1

@@ -275,6 +275,7 @@ def test_what_a_broker_can_ask_for_is_known():
         *("IncreaseLiquidity", "DecreaseLiquidity"),
         *("StepLock", "TakeLock"),  # these need a key share, which only the wallet can derive
         *("AnswerCheck", "ShowPiece"),  # only a right answer has any effect
+        *("PlaceOutcome", "CancelOutcome"),
         *("PlaceProven", "CancelProven"),  # an order also needs the proven account's key
     }
 

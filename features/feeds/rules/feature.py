@@ -16,9 +16,11 @@ from typing import Final
 from msgspec.structs import replace
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.due import NEVER
 from outcry.exchange.governance.resolutions import Resolutions
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.pauses import Pauses
 from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.events import NO_SOURCE
@@ -57,6 +59,7 @@ class FeedsRecord(Record):
     chances: Unsigned
     hits: list[tuple[Bytes20, Unsigned]]
     votes: list[tuple[Bytes20, AddFeeds | VoidFeeds]]
+    resumed_ms: Unsigned
 
 
 class Feeds(StakedFeature):
@@ -83,6 +86,7 @@ class Feeds(StakedFeature):
         self.hits = Counter[bytes]()
         self.reported: dict[int, dict[bytes, int | None]] = {}
         self.users: dict[int, Callable[[Feed], None]] = {}
+        self._resumed_ms = 0  # the end of the last pause
 
     # ---- blocks -------------------------------------------------------------------------------
 
@@ -92,6 +96,10 @@ class Feeds(StakedFeature):
         for values in self.reported.values():
             for operator in values.keys() - voters:
                 del values[operator]
+
+    def on_pauses_changed(self) -> None:
+        is_paused = self in self.context.the(Pauses).features
+        self._resumed_ms = NEVER if is_paused else min(self._resumed_ms, self.context.time_ms)
 
     def on_report(self, validator: int, report: ValidatorReport) -> None:
         """Replace a voter's values, except those that are early, late or impossible."""
@@ -125,12 +133,20 @@ class Feeds(StakedFeature):
             self.table.put(replace(feed, next_ms=kept_until_ms))
         elif feed.has_ended:
             self.table.remove(feed)
+        elif self.context.time_ms < (earliest_ms := self._earliest_ms(feed)):
+            self._change(replace(feed, next_ms=earliest_ms))
         elif feed.state == "decided":
             self._change(replace(feed, state="final", next_ms=kept_until_ms))
         elif isinstance(feed.terms, FeedTerms):
             self._count_reports(feed, feed.terms)
         else:
             self._count_samples(feed)
+
+    def _earliest_ms(self, feed: Feed) -> int:
+        """Nobody can void or report during a pause, so the time for that begins anew after it."""
+        if feed.state == "decided":
+            return self._resumed_ms + self.timing.delay_ms
+        return self._resumed_ms + self.timing.reporting_ms if feed.number in self.reported else 0
 
     def _count_reports(self, feed: Feed, terms: FeedTerms) -> None:
         """An extension runs from now, so that an outage of the network uses up only one."""
@@ -268,6 +284,7 @@ class Feeds(StakedFeature):
             self.chances,
             sorted(self.hits.items()),
             [*self._resolutions.votes_for(AddFeeds), *self._resolutions.votes_for(VoidFeeds)],
+            self._resumed_ms,
         )
 
     def restore(self, record: FeedsRecord) -> None:
@@ -275,4 +292,5 @@ class Feeds(StakedFeature):
         self.reported = {number: dict(values) for number, values in record.reports}
         self.averages = Averages(self.context, record.averages)
         self.chances, self.hits = record.chances, Counter(dict(record.hits))
+        self._resumed_ms = record.resumed_ms
         self._resolutions.restore_votes(record.votes)

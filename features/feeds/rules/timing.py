@@ -1,5 +1,6 @@
 """The times that a network fixes for all feeds, and the check of a feed's own terms."""
 
+import re
 from typing import Final, NamedTuple
 
 from outcry.exchange.money.conservation import DAY_MS
@@ -11,6 +12,8 @@ AHEAD_MS_MAX: Final = 366 * DAY_MS  # a feed with a later deadline is refused
 EXTENSION_MS_MAX: Final = DAY_MS  # a longer one is refused with E196
 EXTENSIONS_ITEMS_MAX: Final = 24  # a feed that has no result after as many is void
 KEPT_MS: Final = 7 * DAY_MS  # for which an ended feed stays in the state, and has proofs
+
+_LATIN: Final = re.compile(r"[ -~\xa1-\u024f]*")
 
 
 class FeedTiming(NamedTuple):
@@ -38,7 +41,7 @@ def timing_of(genesis: ExchangeGenesis) -> FeedTiming:
 def check_terms(terms: FeedTerms, timing: FeedTiming, now_ms: int) -> None:
     """Check what the schema of a feed's terms cannot express. Errors: `MotionRefused`."""
     names, least_s = [name for name, _ in terms.arguments], timing.reporting_ms // 1_000
-    if any(not " " <= char <= "~" and not "\xa1" <= char <= "\u024f" for char in _texts(terms)):
+    if not _LATIN.fullmatch(_texts(terms)):
         raise MotionRefused("a feed has a character that is not allowed; use Latin letters")
     if names != sorted(set(names)):
         raise MotionRefused("a feed's arguments are out of order; give each once, sorted by name")

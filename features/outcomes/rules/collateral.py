@@ -6,11 +6,13 @@ between a buyer and a seller leaves the collateral as it is.
 """
 
 from collections import Counter
+from collections.abc import Iterable
 from typing import Literal
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.counting import count
 from outcry.exchange.money.accounts import Account
+from outcry.exchange.money.valuation import Valuation
 from outcry.exchange.types.events import NO_SOURCE
 from outcry.features.outcomes.rules.markets import OutcomeMarket, OutcomePosition, Subject
 from outcry.features.outcomes.types.actions import CONTRACT_TICKS, OutcomeAnswer
@@ -31,6 +33,7 @@ class Collateral:
         self.units = 0
         self.positions: dict[Account, dict[OutcomeMarket, OutcomePosition]] = {}
         self.interest = Counter[Subject]()
+        self._contracts = Counter[Account]()
 
     def worth(self, account: Account) -> int:
         """The units that an account would get for its contracts if all markets ended now."""
@@ -39,6 +42,22 @@ class Collateral:
             market.payout_ticks(one.held["yes"], one.held["no"]) for market, one in positions
         )
         return ticks * self.tick_units
+
+    def add_worth(self, valuation: Valuation, markets: Iterable[OutcomeMarket]) -> None:
+        """Add their `worth` to the accounts of a valuation, which has all holders of results.
+
+        This cannot be spread over blocks. So all contracts count one half, and only the positions
+        in `markets` with a result are looked at.
+        """
+        token, half = self.token, self.contract_units // 2
+        for account, contracts in self._contracts.items():
+            if account in valuation:
+                valuation[account][token] += contracts * half
+        for market in markets:
+            if market.feed.value is not None:
+                gain = market.yes_ticks * self.tick_units - half
+                for account, one in market.positions.items():
+                    valuation[account][token] += (one.held["yes"] - one.held["no"]) * gain
 
     def pay_in(self, account: Account, units: int) -> None:
         """Move free units of an account into the collateral, or below zero out of it."""
@@ -58,6 +77,7 @@ class Collateral:
         cost = paid if size >= 0 else own[market].cost[answer] * size // own[market].held[answer]
         own[market].cost[answer] += cost
         own[market].held[answer] += size
+        count(self._contracts, account, size)
         if answer == "yes":
             market.interest += size
             count(self.interest, market.subject, size)

@@ -13,6 +13,7 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.rollups import Rollups
+from outcry.exchange.money.valuation import Valuation
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import Side
@@ -246,6 +247,9 @@ class Outcomes(Custodian):
 
     def holders(self) -> Iterable[Account]:
         return self.collateral.positions
+
+    def add_holdings(self, valuation: Valuation) -> None:
+        self.collateral.add_worth(valuation, self.markets.by_number.values())
 
     def revalued(self) -> Iterator[Account]:
         for market in self.markets.by_number.values() if self.markets.revalued else ():

@@ -60,6 +60,9 @@ class PlaceOutcome(Action, tag=234):
     size: Annotated[int, msgspec.Meta(ge=1, le=ORDER_CONTRACTS_MAX)]
     lifetime: Lifetime
 
+    def adds_risk(self) -> bool:
+        return self.side is Side.BUY
+
 
 class CancelOutcome(Action, tag=235):
     """Cancel one order of the account in an outcome market, or with None all of them there."""
@@ -77,7 +80,7 @@ class SetOutcomeAccess(Motion, tag=236):
     """Decide who may open outcome markets and buy contracts. Holders can always sell."""
 
     kind = "outcome_access"
-    weight = 10
+    weight = 6
 
     is_on: bool
     requirement: ClaimRequirement | None

@@ -10,6 +10,7 @@ from outcry.exchange.types.vault_terms import ALLOWANCE_FLOOR_SIZES
 from outcry.exchange.work.parameters import WORK_FACTOR
 from outcry.features.governance import rules
 from outcry.features.governance.types.actions import CHANGES_ITEMS_MAX, TEXT_CHARS_MAX
+from outcry.features.outcomes.rules.feature import PARAMETER_FACTOR
 from outcry.features.perpetuals.rules import parameters as perpetuals
 from outcry.features.pricing.rules.feature import PRICE_FACTOR
 from outcry.features.staking.rules.parameters import STAKE_FACTOR, VOTER_COMMISSION_PPM_MAX
@@ -33,7 +34,7 @@ FIGURES = [
     f"a factor of {fees.PAYOUT_FEE_FACTOR}; up to about {fees.PAYOUT_FEE_SIZES_MAX // 100} dollars",
     *(
         f"a factor of {factor}"
-        for factor in (PRICE_FACTOR, WORK_FACTOR, STAKE_FACTOR, EPOCH_FACTOR)
+        for factor in (PRICE_FACTOR, WORK_FACTOR, STAKE_FACTOR, EPOCH_FACTOR, PARAMETER_FACTOR)
     ),
     f"to {perpetuals.MARGIN_FACTOR} times that",
     f"{_percent(perpetuals.CAP_PPM_MIN)} to {_percent(perpetuals.CAP_PPM_MAX)}",

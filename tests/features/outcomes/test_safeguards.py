@@ -1,0 +1,96 @@
+"""Outcome markets beside pauses, allowances, groups and the bounds of a block."""
+
+import pytest
+
+from outcry.exchange.admission import are_exits
+from outcry.exchange.orders import switches
+from outcry.exchange.types.actions import CancelAfter, CloseAccount, Together, Transfer
+from outcry.exchange.types.block import EntryKind
+from outcry.exchange.types.faults import AccountBound, NotTogether
+from outcry.exchange.types.resolutions import Suspend
+from outcry.exchange.work.allowances import Allowances
+from outcry.features.feeds.types.actions import VoidFeeds
+from outcry.features.outcomes.rules.markets import OutcomeMarket
+from outcry.features.outcomes.types.actions import CancelOutcome, OpenOutcome
+from tests.exchange.world import QUOTE, restored
+from tests.features.feeds.world import DOLLAR
+from tests.features.outcomes.world import CENT, OutcomeWorld, buy, sell
+
+HOUR_MS = 3_600_000
+
+
+@pytest.fixture
+def world():
+    return OutcomeWorld()
+
+
+def pause_feeds_for_an_hour(world):
+    assert world.vote(Suspend("feature", "feeds", 1)) == []
+    world.run(time_ms=world.exchange.time_ms + HOUR_MS)
+    world.exchange = restored(world.exchange)
+    world.begin()
+
+
+def test_a_pause_does_not_use_up_the_time_for_voiding_a_result(world):
+    world.bet()
+    world.decide(11)
+    pause_feeds_for_an_hour(world)
+    assert world.vote(VoidFeeds([1])) == []
+    world.run()
+    assert world.gain(world.alice) == -100 * CENT
+
+
+def test_voters_can_correct_their_reports_after_a_pause(world):
+    world.report(11, 11, 11)
+    pause_feeds_for_an_hour(world)
+    assert (world.feed().state, world.feeds.chances) == ("pending", 0)
+    world.decide(9)
+    assert (world.feed().value, world.feed().extensions) == (9, 0)
+
+
+def test_orders_on_outcomes_count_for_the_bound_on_dead_mans_switches(world, monkeypatch):
+    monkeypatch.setattr(switches, "CANCELLED_PER_BLOCK_ITEMS_MAX", 5)
+    for trader in world.alice, world.bob:
+        world.do(trader, *[buy(1, "yes", 1)] * 5, CancelAfter(5_000))
+    for left in 5, 0:
+        world.run(time_ms=20_000)
+        assert len(world.outcomes.trading.books.orders) == left
+
+
+def test_sales_and_cancellations_are_exits_but_purchases_are_not():
+    assert are_exits([sell(1, "yes", 50), CancelOutcome(1, None)])
+    assert not are_exits([buy(1, "yes", 50)])
+
+
+def test_a_takers_fee_pays_for_the_work_of_the_smallest_makers(world):
+    allowance = world.exchange.context.the(Allowances).table.of(world.account(world.bob))
+    world.do(world.alice, *[buy(1, "yes", 60)] * 60)
+    world.do(world.bob, buy(60, "no", 40))
+    assert allowance.spent < 0
+
+
+def test_a_valuation_prices_no_position_in_a_market_without_a_result(world, monkeypatch):
+    world.do(world.opener, OpenOutcome(1, 20, DOLLAR))
+    world.bet(outcome=1)
+    world.bet(outcome=2)
+    monkeypatch.delattr(OutcomeMarket, "yes_ticks")
+    valuation = {world.account(world.alice): [0, 0]}
+    world.outcomes.add_holdings(valuation)
+    assert list(valuation.values()) == [[0, 10 * DOLLAR]]
+
+
+def test_a_group_with_an_order_on_an_outcome_is_refused_whole(world):
+    assert set(world.refusals(world.alice, Together(), buy(1, "yes", 5))) == {NotTogether.code}
+    assert world.gain(world.alice) == 0
+
+
+def test_contracts_of_a_subaccount_outlast_its_closing_through_the_vault(world):
+    alice = world.alice
+    world.do(alice, Transfer(QUOTE, 7 * DOLLAR, 1))
+    world.run(alice.envelope(buy(10, "yes", 60), subaccount=1))
+    world.do(world.bob, buy(10, "no", 40))
+    assert world.refusals(alice, CloseAccount()) == [AccountBound.code]
+    world.run(report=[world.chain.add(alice.address, 0, 0, kind=EntryKind.CLOSE)])
+    world.decide(11)
+    world.next_stage()
+    assert world.account(alice).subaccounts[1].wallets[QUOTE].free == 10 * DOLLAR
