@@ -1,25 +1,19 @@
-"""Many reads in one `eth_call`, by code that exists only during that call.
-
-A contract that reverts, burns gas or answers at length spoils only its own answer.
-"""
+"""Many reads of a chain in few requests; `evm.multicall` has their encoding."""
 
 from collections.abc import Mapping, Sequence
-from functools import cache
 from typing import TypeVar
 
 from outcry.client.faults import NodeMisbehaved
-from outcry.primitives.evm.anchors import keccak
-from outcry.primitives.evm.calldata import calldata, selector
-from outcry.routing.chain import ChainReader, ContractCall, EvmBlock, decoded
-from outcry.routing.contracts.artifacts import bytecode
-
-CALLS_ITEMS_MAX = 256  # in one request, as in Multicall.vy; the rest follows in the next
-WORD_BYTES = 32
+from outcry.evm.multicall import CALLS_ITEMS_MAX, batch_answers, batch_params, view_data
+from outcry.evm.multicall import WORD_BYTES as WORD_BYTES
+from outcry.evm.multicall import address_in as address_in
+from outcry.evm.multicall import array_in as array_in
+from outcry.evm.multicall import signed as signed
+from outcry.evm.multicall import to_word as to_word
+from outcry.evm.multicall import words_of as words_of
+from outcry.routing.chain import ChainReader, ContractCall, EvmBlock, from_hex
 
 K = TypeVar("K")
-
-_READER = keccak(b"outcry/multicall")[:20]
-_selector = cache(selector)
 
 
 async def call_many(
@@ -30,11 +24,9 @@ async def call_many(
     """
     answers: list[bytes | None] = []
     while batch := calls[len(answers) : len(answers) + CALLS_ITEMS_MAX]:
-        packed = b"".join(call.to + len(call.data).to_bytes(12) + call.data for call in batch)
-        request = ContractCall(_READER, calldata("read(bytes)", packed))
-        data = await chain.call(block, request, codes={_READER: bytecode("Multicall").runtime})
-        found = decoded("bytes[]", data)[0] if data else ()
-        if not 0 < len(found) <= len(batch):
+        params = batch_params(((call.to, call.data) for call in batch), block.tag)
+        found = batch_answers(from_hex(await chain.rpc.call("eth_call", *params)), len(batch))
+        if not found:
             raise NodeMisbehaved("the EVM endpoint", "no support for eth_call with overrides")
         answers += [answer or None for answer in found]
     return answers
@@ -50,33 +42,5 @@ async def read_groups(
 
 
 def view(contract: bytes, signature: str, *arguments: int | bytes) -> ContractCall:
-    """A call whose arguments are single words. It is much faster to make than by `calldata`."""
-    return ContractCall(contract, _selector(signature) + b"".join(map(to_word, arguments)))
-
-
-def to_word(value: int | bytes) -> bytes:
-    """An integer or an address as a word."""
-    if isinstance(value, int):
-        return value.to_bytes(WORD_BYTES, signed=value < 0)
-    return value.rjust(WORD_BYTES, b"\0")
-
-
-def words_of(data: bytes) -> list[int]:
-    """Data as unsigned words."""
-    return [int.from_bytes(data[at : at + WORD_BYTES]) for at in range(0, len(data), WORD_BYTES)]
-
-
-def array_in(words: Sequence[int], result: int = 0) -> list[int]:
-    """The array that is one of a view's results, as far as the words have it."""
-    array = words[words[result] // WORD_BYTES :] if result < len(words) else []
-    return list(array[1 : 1 + array[0]]) if array else []
-
-
-def signed(word: int) -> int:
-    """The signed integer in a word."""
-    return word - (word >> 255 << 256)
-
-
-def address_in(word: int) -> bytes:
-    """The address in a word."""
-    return to_word(word)[12:]
+    """A call whose arguments are single words."""
+    return ContractCall(contract, view_data(signature, *arguments))

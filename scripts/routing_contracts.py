@@ -1,4 +1,4 @@
-"""Compile the contracts of routing/contracts, or the named ones, and replace their artifacts.
+"""Compile the contracts of routing/contracts and evm, or the named ones, into their artifacts.
 
 python scripts/routing_contracts.py Aggregator
 """
@@ -12,13 +12,15 @@ sys.path.insert(0, str(ROOT))
 
 from outcry.settlement.compile import compiler_output  # noqa: E402
 
-FOLDER = ROOT / "routing" / "contracts"
+FOLDERS = ROOT / "routing" / "contracts", ROOT / "evm"
 
 
 def main() -> None:
-    for name in sys.argv[1:] or [source.stem for source in FOLDER.glob("[A-Z]*.vy")]:
-        output = compiler_output(FOLDER / f"{name}.vy", "bytecode", "bytecode_runtime")
-        (FOLDER / "artifacts" / f"{name}.json").write_text(json.dumps(output, indent=1) + "\n")
+    sources = {source.stem: source for folder in FOLDERS for source in folder.glob("[A-Z]*.vy")}
+    for name in sys.argv[1:] or sources:
+        output = compiler_output(sources[name], "bytecode", "bytecode_runtime")
+        artifact = sources[name].parent / "artifacts" / f"{name}.json"
+        artifact.write_text(json.dumps(output, indent=1) + "\n")
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@ from pathlib import Path
 
 import pytest
 
+from outcry.evm.multicall import reader_code
 from outcry.routing.chain import to_hex
 from outcry.routing.contracts.artifacts import bytecode
 from outcry.routing.contracts.deployment import create2_address
@@ -19,6 +20,12 @@ NAMES = sorted(source.stem for source in FOLDER.glob("[A-Z]*.vy"))
 def test_an_artifact_is_its_source_compiled(name):
     output = compiler_output(FOLDER / f"{name}.vy", "bytecode", "bytecode_runtime")
     assert [*map(to_hex, bytecode(name))] == [*output.values()], "run scripts/routing_contracts.py"
+
+
+@pytest.mark.long
+def test_the_code_for_many_reads_is_its_source_compiled():
+    output = compiler_output(ROOT / "evm" / "Multicall.vy", "bytecode_runtime")
+    assert [reader_code()] == [*output.values()], "run scripts/routing_contracts.py"
 
 
 def test_every_artifact_has_a_source():
