@@ -110,7 +110,9 @@ class KnownMarkets:
             )
             if (terms := self._terms.get(number)) is not None:
                 least_ppm = min(self.parameter("initial_margin", 0, market.symbol), PPM)
-                self._terms[number] = replace(terms.with_least_margin(least_ppm), market=market)
+                is_slow = bool(self.parameter("slow_index", 0, market.symbol))
+                terms = replace(terms, market=market, is_slow=is_slow)
+                self._terms[number] = terms.with_least_margin(least_ppm)
 
     def learn(self, told: Iterable[MarketView]) -> None:
         """Take in what a node says of markets that are not known yet, if they can be what it says:

@@ -1,11 +1,13 @@
 """The check of `outcry doctor` for a validator's sources of prices."""
 
 from collections.abc import Iterator
+from contextlib import closing
 
 from outcry.cli.doctor.findings import Finding, blamed, ok, warn
 from outcry.cli.extensions import doctor_checks
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.perpetuals.rules.terms import terms_of
+from outcry.features.perpetuals.service.oracle.chain.sources import ChainPrices, ChainSource
 from outcry.features.perpetuals.service.oracle.choice import choose
 from outcry.features.perpetuals.service.settings import OWN_BOOK
 from outcry.node.agreement.clock import Clock
@@ -15,7 +17,7 @@ from outcry.primitives.faults import LocalFault
 
 @doctor_checks.add
 def check_oracle(config: Config, genesis: NetworkGenesis | None) -> Iterator[Finding]:
-    """Whether a validator's sources of prices can be used and are enough; none is contacted."""
+    """Whether a validator's sources of prices can be used and are enough. No exchange is asked."""
     if genesis is None or config.node.role != "validator":
         return
     try:
@@ -32,3 +34,18 @@ def check_oracle(config: Config, genesis: NetworkGenesis | None) -> Iterator[Fin
     if chosen.terms_notice:
         what, _, advice = chosen.terms_notice.partition("; ")
         yield warn("terms", what, advice)
+    for chain in {source.chain for source in chosen.outside if isinstance(source, ChainSource)}:
+        yield from _check_contracts(chain)
+
+
+def _check_contracts(chain: ChainPrices) -> Iterator[Finding]:
+    """Read each feed and pool once, so that the operator can compare their prices."""
+    with closing(chain):
+        chain.poll()
+    for source in chain.sources:
+        if prices := [f"{asset} {float(price):.8g}" for asset, price in source.prices.items()]:
+            yield ok(source.name, f"for markets with a slow index: {', '.join(prices)}")
+        for trouble in source.troubles.values():
+            yield warn(source.name, trouble, "see Checks in docs/feeds/chain-prices.md")
+        if not chain.time_s:
+            yield warn(source.name, source.trouble, "check endpoints under [evm], and the clock")

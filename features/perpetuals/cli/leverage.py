@@ -11,6 +11,7 @@ from outcry.cli.option_groups import TraderOptions
 from outcry.cli.order.placing import Placing, result_rows
 from outcry.cli.order.price_check import check_fields, check_lines, check_of
 from outcry.cli.output import if_unfinished, print_json, say
+from outcry.features.perpetuals.cli.markets import SLOW
 from outcry.features.perpetuals.cli.tables import position_row
 from outcry.primitives.text.human_text import harmless
 
@@ -147,6 +148,7 @@ class Leverage:
             "fee": text(found.fee, grid.quote),
             "free": text(after.free, grid.quote),
             "note": found.note,
+            "is_slow": trader.perpetuals.terms(grid.symbol).is_slow,
             "position": held[0] if held else None,
             "refusal": refusal
             and {"code": refusal.code, "message": refusal.message, "next": refusal.next},
@@ -168,6 +170,7 @@ def preview_lines(preview: dict[str, Any]) -> list[str]:
     return [
         harmless(f"{needs.format(**preview)}, and a fee of up to {preview['fee']}"),
         f"if it is filled: {after}, free margin {preview['free']} {preview['token']}",
+        *([f"{preview['market']}: {SLOW}"] if preview["is_slow"] else []),
     ]
 
 

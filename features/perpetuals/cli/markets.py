@@ -21,6 +21,7 @@ NONE_YET = (
     "this network has no perpetual markets: they need version 3 of the protocol (outcry status "
     "shows the version) and a dollar token"
 )
+SLOW = "its index is slow, so the mark, stops and liquidations can lag other exchanges by minutes"
 
 PerpetualArgument = Annotated[
     str, typer.Argument(help="Perpetual market, such as BTC-PERP.", callback=market_symbol)
@@ -75,6 +76,8 @@ def perpetuals(options: QueryOptions) -> None:
         limits = {"market": "market", "threshold": "threshold>", "leverage": "leverage above it>"}
         print_rows("limits on open interest, as order sizes", limits | {"cap": "cap>"}, limited)
     for row in rows:
+        if row["is_slow"]:
+            typer.echo(f"{row['market']}: {SLOW}")
         if row["note"]:
             typer.echo(harmless(f"{row['market']}: {row['note']}"))
         if row["waiting_liquidations"]:
@@ -110,6 +113,7 @@ def _market_row(viewer: "Viewer", found: "PerpetualView") -> dict[str, Any]:
         "taker_percent": ppm_percent(rate.taker_ppm),
         "leverage_max": viewer.perpetuals.terms(found.symbol).leverage_max,
         "limits": limits,
+        "is_slow": found.is_slow,
     }
 
 

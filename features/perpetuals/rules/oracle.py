@@ -25,7 +25,7 @@ from outcry.primitives.prices import Price
 from outcry.primitives.sections import Form
 
 AGE_MS_MAX: Final = 3_000  # of block time; an older report does not count
-SOURCES_MIN: Final = 3  # nor does one of fewer, except on a development chain,
+SOURCES_MIN: Final = 3  # nor does one of fewer, except on a development chain or if slow,
 SPREAD_PPM_MAX: Final = 10_000  # or one whose sources are further apart,
 MARK_TICKS_MAX: Final = 2**31 - 1  # or one of a higher price
 DISSENT_PPM_MAX: Final = 10_000  # if reports are further apart, the price is unsure
@@ -75,6 +75,8 @@ class Oracle(Feature):
         self._reports: dict[int, dict[int, Report]] = {}  # by market and place
         is_development = context.genesis.chain_id in DEVELOPMENT_CHAINS
         self._sources_min = 1 if is_development else SOURCES_MIN
+        self.slow_markets: frozenset[int] = frozenset()
+        """The markets with the parameter `slow_index`, in which one source is enough."""
 
     def own_markets(self) -> list[int]:
         return [number for number, market in enumerate(self.context.markets) if market.is_perpetual]
@@ -121,7 +123,7 @@ class Oracle(Feature):
             return "old"
         if not 0 < price.ticks <= MARK_TICKS_MAX:
             return "no price"
-        if price.sources < self._sources_min:
+        if price.sources < (1 if price.market in self.slow_markets else self._sources_min):
             return "few sources"
         return "wide spread" if price.spread_ppm > SPREAD_PPM_MAX else COUNTS
 

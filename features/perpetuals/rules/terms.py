@@ -23,6 +23,7 @@ from outcry.exchange.types.genesis import (
 MAKER_PPM: Final = 500
 TAKER_PPM: Final = 1_500
 LEVERAGE_DEFAULT: Final = 20  # or less, where a market allows no more
+SLOW_MARGIN_PPM_MIN: Final = 200_000  # the least initial margin of a market with a slow index
 
 _MICRO: Final = 10**6
 
@@ -79,6 +80,8 @@ class Terms:
     collateral: Collateral | None
     is_listed: bool = False  # by a resolution
     former_tiers: tuple[tuple[int, int], ...] = ()  # those that proposals have replaced
+    least_ppm: int = 0  # the least initial margin that a proposal has set
+    is_slow: bool = False  # its index may rest on prices from the EVM chain
 
     @property
     def opening_tiers(self) -> tuple[tuple[int, int], ...]:
@@ -87,8 +90,13 @@ class Terms:
 
     def with_least_margin(self, least_ppm: int) -> "Terms":
         """These terms, with no tier's initial margin below `least_ppm`."""
-        tiers = tuple((bound, max(ppm, least_ppm)) for bound, ppm in self.opening_tiers)
-        return replace(self, tiers=tiers, former_tiers=self.opening_tiers)
+        floor_ppm = max(least_ppm, SLOW_MARGIN_PPM_MIN if self.is_slow else 0)
+        tiers = tuple((bound, max(ppm, floor_ppm)) for bound, ppm in self.opening_tiers)
+        return replace(self, tiers=tiers, former_tiers=self.opening_tiers, least_ppm=least_ppm)
+
+    def with_index(self, *, is_slow: bool) -> "Terms":
+        """These terms, with the margin that a slow index needs, or without it."""
+        return replace(self, is_slow=is_slow).with_least_margin(self.least_ppm)
 
     @property
     def is_simulated(self) -> bool:

@@ -87,6 +87,7 @@ def _view(exchange: Exchange, found: Perpetual) -> responses.PerpetualView:
         open_interest=found.open_lots,
         waiting_liquidations=found.waiting,
         limits=limits,
+        is_slow=terms.is_slow,
     )
 
 

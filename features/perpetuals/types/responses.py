@@ -64,7 +64,8 @@ class PerpetualView(msgspec.Struct, frozen=True):
     up to block time `rate_until_ms`. `next_rate_ppm` follows then, if the premium stays as it was.
     `open_interest` are the lots of all long positions. `waiting_liquidations` counts the accounts
     with a position here that lack maintenance margin. `limits` is null before version 8 of the
-    protocol, and before the first mark.
+    protocol, and before the first mark. If `is_slow`, the index may rest on prices from the EVM
+    chain, and lag other exchanges by minutes.
     """
 
     id: Number
@@ -90,6 +91,7 @@ class PerpetualView(msgspec.Struct, frozen=True):
     open_interest: Number
     waiting_liquidations: Number
     limits: RiskLimitsView | None = None
+    is_slow: bool = False
 
 
 class Perpetuals(msgspec.Struct, frozen=True):

@@ -75,7 +75,8 @@ def test_operators_propose_discuss_withdraw_and_cancel(node, run):
 def test_clients_use_the_values_in_force_but_no_unsigned_payout_fee(node, run, monkeypatch):
     run(
         "vote propose taker_fee:XOM-USD=0.3% initial_margin:BTC-PERP=4 storage_price=3 "
-        "payout_fee:USD=0.7 minimum_stake=500 validators_share=50 --text Costs"
+        "payout_fee:USD=0.7 minimum_stake=500 validators_share=50 slow_index:ETH-PERP=1 "
+        "--text Costs"
     )
     run("vote accept 1")
     with Trader.connect(node.url, wallet := node.wallet(USD=100)) as trader:
@@ -83,8 +84,11 @@ def test_clients_use_the_values_in_force_but_no_unsigned_payout_fee(node, run, m
         wait_until(lambda: trader.status() and trader.withdrawal("USD", 50).fee == 700_000)
         assert trader.rates("XOM-USD")[0].taker_ppm == 3_000
         assert trader.perpetuals.terms("BTC-PERP").leverage_max == 25
+        assert trader.perpetuals.terms("ETH-PERP").leverage_max == 5
+        assert [one.symbol for one in trader.perpetuals() if one.is_slow] == ["ETH-PERP"]
         assert trader.pricing.table.storage == 3_000_000
         trader.validators.check_joining(500 * 10 ** trader.known_tokens.find("XOM")[1].decimals)
+    assert "ETH-PERP: its index is slow" in run("market perpetuals")
     assert run("fees rates XOM-USD --json")["rates"][0]["taker_percent"] == 0.3
     assert run("fees shares --json")["shares_percent"]["validators"] == 50
 

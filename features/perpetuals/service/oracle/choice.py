@@ -13,6 +13,7 @@ from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, margin_token
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.perpetuals.rules.oracle import SOURCES_MIN
 from outcry.features.perpetuals.rules.terms import terms_of
+from outcry.features.perpetuals.service.oracle.chain.sources import ChainPrices
 from outcry.features.perpetuals.service.oracle.exchanges import EXCHANGES
 from outcry.features.perpetuals.service.oracle.replay import read_replay
 from outcry.features.perpetuals.service.oracle.simulated import Series, Simulated
@@ -68,7 +69,9 @@ def choose(config: Config, genesis: NetworkGenesis, now_ms: Callable[[], int]) -
     if not terms_of(genesis.exchange):
         return Choice(sources, has_own_book, ())
     coin = _stablecoin(config, genesis)
-    warnings = tuple(_warnings(config, sources, coin))
+    chain = ChainPrices(config, genesis.exchange.chain_id, coin, now_ms)
+    sources = (*sources, *chain.sources)
+    warnings = (*_warnings(config, sources, coin), *chain.warnings)
     return Choice(sources, has_own_book, warnings, coin, _terms_notice(config, sources))
 
 
@@ -147,14 +150,19 @@ def _terms_notice(config: Config, sources: tuple[Source, ...]) -> str:
 
 def _warnings(config: Config, sources: tuple[Source, ...], coin: str) -> list[str]:
     found = []
-    is_real = all(source.kind != "simulated" for source in sources)
-    if is_real and len(sources) < SOURCES_MIN:
+    kinds = [source.kind for source in sources]
+    needs_exchanges = "simulated" not in kinds and set(kinds) != {"chain"}
+    if needs_exchanges and (exchanges := kinds.count("exchange")) < SOURCES_MIN:
         found.append(
             f"a report of prices needs {SOURCES_MIN} exchanges, and {_WHERE} names "
-            f"{len(sources)}; name more, or leave it out to ask all"
+            f"{exchanges}; name more, or leave it out to ask all"
         )
     listing = [name for name, kind in EXCHANGES.items() if coin in kind.stablecoins]
-    if is_real and coin and sum(source.name in listing for source in sources) < RATE_SOURCES_MIN:
+    if (
+        needs_exchanges
+        and coin
+        and sum(source.name in listing for source in sources) < RATE_SOURCES_MIN
+    ):
         found.append(
             f"prices in {coin} need {RATE_SOURCES_MIN} exchanges that trade it against dollars; "
             f"name more of {', '.join(listing)} in {_WHERE}"

@@ -87,7 +87,8 @@ def _counted(
     own = [quote for kind, quote in fresh if kind == "own book"]
     real = [quote for kind, quote in fresh if kind == "exchange"]
     simulated = [quote for kind, quote in fresh if kind == "simulated" and is_development]
-    outside = [*real, *simulated]
+    on_chain = [quote for kind, quote in fresh if kind == "chain"]  # only slow markets have any
+    outside = [*real, *on_chain, *simulated]
     if len(outside) >= SOURCES_MIN:
         return [*outside, *own]
-    return outside if simulated else []
+    return outside if on_chain or simulated else []

@@ -17,6 +17,7 @@ from outcry.consensus import BlocksWanted, Priced
 from outcry.exchange import Exchange
 from outcry.exchange.types.genesis import PPM
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.features.perpetuals.rules.oracle import Oracle
 from outcry.features.perpetuals.rules.terms import Terms
 from outcry.features.perpetuals.service.oracle.choice import choose, is_development
 from outcry.features.perpetuals.service.oracle.median import (
@@ -82,7 +83,7 @@ class PriceReporter:
         self._terms_notice = chosen.terms_notice
         self._coin = chosen.stablecoin
         self._markets: dict[int, Terms] = {}
-        self._known = 0  # markets of all kinds, when `_markets` were looked up
+        self._known: object = None  # `_markets` hold until a market opens or changes its index
         self._unstarted = list(self._sources)
         self._counted: dict[str, int] = {}
         self._reports = 0
@@ -133,14 +134,15 @@ class PriceReporter:
     def _perpetuals(self) -> Mapping[int, Terms]:
         """By market; the sources follow each one that operators have listed."""
         exchange = self._exchange
-        if len(exchange.markets) != self._known:
+        oracle = exchange.context.get(Oracle)
+        if (known := (len(exchange.markets), oracle and oracle.slow_markets)) != self._known:
             views = [] if exchange.perpetuals is None else exchange.perpetuals.markets()
             for view in views:
                 if view.terms.is_listed and view.market not in self._markets:
                     added = (it.follow(view.terms.asset, view.terms.tick) for it in self._sources)
                     self._unstarted += filter(None, added)
             self._markets = {view.market: view.terms for view in views}
-            self._known = len(exchange.markets)
+            self._known = known
         return self._markets
 
     def _price(self, market: int, terms: Terms, now_ms: int) -> Price | None:
@@ -151,6 +153,8 @@ class PriceReporter:
         """The quotes that count, in the margin's token. Only exchanges quote in dollars."""
         rate, found = self._rate(now_ms), {}
         for source, quote in fresh_quotes(self._sources, terms.asset, now_ms).items():
+            if source.kind == "chain" and not terms.is_slow:
+                continue
             if source.kind != "exchange":
                 found[source] = quote
             elif rate is not None:
@@ -190,6 +194,8 @@ class PriceReporter:
             return "there are no perpetual markets yet"
         if source.trouble:
             return source.trouble
+        if source.kind == "chain" and not any(it.is_slow for it in self._markets.values()):
+            return "it counts only for a slow index, and no market has one"
         if source.kind == "exchange" and self._rate(now_ms) is None:
             return f"fewer than {RATE_SOURCES_MIN} exchanges agree on the price of {self._coin}"
         for terms in self._perpetuals().values():

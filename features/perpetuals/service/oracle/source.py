@@ -11,7 +11,7 @@ from typing import Literal
 
 import trio
 
-Kind = Literal["exchange", "own book", "simulated"]
+Kind = Literal["exchange", "chain", "own book", "simulated"]
 
 
 @dataclass(frozen=True, slots=True)

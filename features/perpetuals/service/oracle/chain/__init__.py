@@ -1,0 +1,1 @@
+"""Prices from contracts on the EVM chain; see docs/feeds/chain-prices.md."""

@@ -1,0 +1,106 @@
+"""The oracle's time-weighted prices, against Uniswap's own contracts."""
+
+import pytest
+
+from outcry.routing.chain import to_hex
+from outcry.settlement.endpoints import Endpoints
+from tests.node.oracle.contracts import entry, feed, new_feed, opened, polled
+
+pytestmark = pytest.mark.extras("anvil", "venues")
+
+WIDE = [300_000]
+
+
+def observed(real, widths=WIDE, **amounts):
+    """A pool that has kept observations for more than a window."""
+    pool = real.concentrated(500, widths, **amounts or {"ETH": 10_000, "USD": 30_000_000})
+    real.world.send(pool, "increaseObservationCardinalityNext(uint16)", 16)
+    real.world.advance(5)
+    real.provide(pool, (-50, 50, 1))
+    real.world.advance(700)
+    return pool
+
+
+def line(real, pool, asset="ETH", token="", quote="USD", **keys):
+    token = real.world.address(token or asset)
+    return entry(f"uniswap.{asset}", address=pool, token=token, quote=quote, **keys)
+
+
+def read(real, *lines):
+    return polled(real.world, real.world.folder, *lines)
+
+
+def test_either_token_of_a_pool_has_its_price_in_any_quote(real):
+    eth, btc = observed(real), observed(real, BTC=500, ETH=10_000)
+    lines = (
+        line(real, eth),
+        line(real, eth, "DAI", "USD", "ETH"),
+        line(real, btc, "BTC", quote="ETH"),
+    )
+    wanted = {"ETH": 3_000, "DAI": 1, "BTC": 60_000}
+    assert read(real, *lines).prices == pytest.approx(wanted, rel=2e-4)
+
+
+def test_the_depth_is_the_purchase_that_moves_the_price_by_two_percent(real):
+    pool = observed(real)
+    for depth, assets in (299_000, {"ETH", "DAI"}), (301_000, set()):
+        eth = line(real, pool, depth_usd=depth)
+        other = line(real, pool, "DAI", "USD", "ETH", depth_usd=depth)
+        rate = feed("ETH", new_feed(real.world, 3_000))
+        assert set(read(real, eth, other, rate).prices) == assets
+    real.trade(pool, 300_000, "USD", "ETH")
+    real.world.advance(700)
+    assert read(real, line(real, pool)).prices["ETH"] == pytest.approx(3_060, rel=3e-4)
+
+
+def test_a_trade_counts_by_the_time_since_and_a_large_one_ends_the_price(real):
+    real.trade(pool := observed(real), 150_000, "USD", "ETH")
+    real.world.advance(300)
+    assert 3_014 < read(real, line(real, pool)).prices["ETH"] < 3_022
+    real.trade(pool, 3_000_000, "USD", "ETH")
+    assert "deviation_ppm" in read(real, line(real, pool)).trouble
+
+
+def test_liquidity_that_was_absent_for_a_part_of_the_window_is_no_depth(real):
+    real.provide(pool := observed(real, ETH=1, USD=3_000), (-5_000, 5_000, 10**19))
+    real.world.advance(400)
+    assert "below depth_usd" in read(real, line(real, pool)).trouble
+    real.world.advance(300)
+    assert read(real, line(real, pool)).trouble == ""
+
+
+def test_an_unfit_pool_gives_no_price(real):
+    single, pool = real.concentrated(3_000, WIDE, ETH=10_000, USD=30_000_000), observed(real)
+    for written, trouble in (
+        (line(real, single), "too few observations"),
+        (line(real, pool, window_s=3_600), "too few observations"),
+        (line(real, pool, idle_s=600), "stood still"),
+        (line(real, pool, "BTC"), "does not trade that token"),
+        (line(real, real.world.address("ETH")), "has no pool"),
+    ):
+        source = read(real, written)
+        assert not source.prices
+        assert trouble in source.trouble
+
+
+def forwarder(world, contract, number):
+    """Another address that passes each call on to a contract."""
+    address = contract[:19] + bytes([contract[19] ^ (number + 1)])
+    code = f"0x365f5f375f5f365f73{contract.hex()}5afa503d5f5f3e3d5ff3"
+    world.rpc("anvil_setCode", to_hex(address), code)
+    return address
+
+
+def test_a_hundred_feeds_and_a_hundred_pools_take_four_requests(real, monkeypatch):
+    world, pool, proxy, lines = real.world, observed(real), new_feed(real.world, 3_000), []
+    for number in range(100):
+        lines.append(feed(f"A{number}", forwarder(world, proxy, number)))
+        lines.append(line(real, forwarder(world, pool, number), f"A{number}", "ETH"))
+    world.mine()
+    asked, ask = [], Endpoints.make_request
+    with opened(world, world.folder, *lines) as prices:
+        prices.poll()
+        monkeypatch.setattr(Endpoints, "make_request", lambda *it: asked.append(it[1]) or ask(*it))
+        prices.poll()
+    assert [(len(one.prices), one.trouble) for one in prices.sources] == [(100, "")] * 2
+    assert asked == ["eth_getBlockByNumber", *["eth_call"] * 3]
