@@ -31,7 +31,7 @@ def test_the_reference_has_every_public_method(real: type) -> None:
     if real is Trader:
         namespaces = {"notes", "listings", "liquidity", "funds", "tokens", "routing", "crosschain"}
         namespaces |= {"marketplace", "credentials", "moderation", "pricing", "calls", "proven"}
-        namespaces |= {"states", "marketdata", "governance", "keepers"}
+        namespaces |= {"states", "marketdata", "governance", "keepers", "feeds", "outcomes"}
         public = {released.get(name, name) for name in public - namespaces}
     entries = " ".join(line for line in PAGE.splitlines() if line.startswith("- `"))
     calls = re.findall(r"`(?:await |async with |with )?([\w.]+)[( `]", entries)

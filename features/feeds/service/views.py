@@ -55,4 +55,5 @@ def feed_view(exchange: Exchange, feed: Feed) -> FeedView:
         next_ms=feed.next_ms,
         extensions=feed.extensions,
         reason=feed.reason,
+        contracts_max=terms.contracts_max if isinstance(terms, FeedTerms) else None,
     )

@@ -15,6 +15,7 @@ class FeedView(msgspec.Struct, frozen=True):
     With `choices`, a value is a position among them. Otherwise it counts steps of the decimal
     `step` in the `unit`. `value_text` has it for people. `next_ms` is the deadline of a pending
     feed, and the time at which a decided one becomes final. `reason` says why a feed is void.
+    `contracts_max` is the cap on the open interest that its resolution has set.
     """
 
     feed: Number
@@ -33,6 +34,7 @@ class FeedView(msgspec.Struct, frozen=True):
     next_ms: Number
     extensions: Number
     reason: str
+    contracts_max: Number | None = None
 
 
 class FeedList(msgspec.Struct, frozen=True):

@@ -11,6 +11,7 @@ from outcry.features.staking.types.resolution_responses import (
 )
 from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import hexed
+from outcry.primitives import codec
 
 
 def _subject(motion: Motion) -> bytes:
@@ -30,6 +31,7 @@ def _motion_view(support: Support) -> MotionView:
         operators=[hexed(operator) for operator in support.operators],
         support_ppm=support.ppm,
         terms=motion.text(),
+        record=hexed(codec.encode(motion)),
     )
 
 

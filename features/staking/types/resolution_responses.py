@@ -4,7 +4,7 @@ from typing import Annotated
 
 import msgspec
 
-from outcry.answers.texts import Hex20, Hex32, Number
+from outcry.answers.texts import Hex, Hex20, Hex32, Number
 from outcry.exchange.types.resolutions import MOTION_KINDS
 
 
@@ -14,7 +14,8 @@ class MotionView(msgspec.Struct, frozen=True):
     `subject` is the hash of the keys with which the pool would open, or the id of the network to
     which this one would move; for "resume" the height at which the pauses began, as a big-endian
     number. Other kinds repeat `motion` there, and have their `terms` in words. It is resolved
-    when `support_ppm` reaches 800,000, or 666,667 for "validator".
+    when `support_ppm` reaches 800,000, or 666,667 for "validator". `record` is the action in
+    msgpack, with which another operator can vote for the same.
     """
 
     kind: Annotated[str, msgspec.Meta(extra_json_schema={"enum": MOTION_KINDS})]
@@ -23,6 +24,7 @@ class MotionView(msgspec.Struct, frozen=True):
     operators: list[Hex20]
     support_ppm: Number
     terms: str = ""
+    record: Hex = "0x"
 
 
 class MovingView(msgspec.Struct, frozen=True):

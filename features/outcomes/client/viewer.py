@@ -1,0 +1,104 @@
+"""`viewer.outcomes`: markets, their books, and orders that are not sent yet."""
+
+from collections.abc import Sequence
+
+from outcry.answers.parameters import ROWS_DEFAULT
+from outcry.client.amounts import Amount
+from outcry.client.markets.words import side_of
+from outcry.client.namespace import Namespace
+from outcry.exchange.types.actions import Lifetime, Side
+from outcry.features.outcomes.client.tickets import OutcomeTicket, protected_price
+from outcry.features.outcomes.client.values import answer_of, contracts_of, price_ticks
+from outcry.features.outcomes.types import queries
+from outcry.features.outcomes.types.actions import PlaceOutcome
+from outcry.features.outcomes.types.errors import OutcomeClosed
+from outcry.features.outcomes.types.responses import (
+    OutcomeAccountView,
+    OutcomeBookView,
+    OutcomeEntryView,
+    OutcomeState,
+    OutcomeTermsView,
+    OutcomeTradeView,
+    OutcomeView,
+)
+
+
+class OutcomesViewer(Namespace):
+    """Outcome markets by their numbers. In responses, prices are hundredths of the margin token."""
+
+    async def terms(self) -> OutcomeTermsView:
+        """Return the token, fees, bond and delay of all outcome markets, and who may use them."""
+        return await self._query(queries.TERMS)
+
+    async def list(
+        self,
+        *,
+        state: OutcomeState | None = None,
+        feed: int | None = None,
+        before: int | None = None,
+        limit: int = ROWS_DEFAULT,
+    ) -> Sequence[OutcomeView]:
+        """Return markets with numbers below `before`, newest first; by default the unpaid ones."""
+        asked = {"state": state, "feed": feed, "before": before, "limit": limit}
+        return (await self._query(queries.OUTCOMES, **asked)).outcomes
+
+    async def get(self, outcome: int) -> OutcomeView:
+        """Return a market with its feed, its best prices and its result."""
+        return await self._query(queries.OUTCOME, outcome=outcome)
+
+    async def book(self, outcome: int) -> OutcomeBookView:
+        """Return a market's book in prices of Yes. An ask at 60 is also a bid for No at 40."""
+        return await self._query(queries.BOOK, outcome=outcome)
+
+    async def trades(
+        self, outcome: int, *, before: int | None = None, limit: int = ROWS_DEFAULT
+    ) -> Sequence[OutcomeTradeView]:
+        """Return a market's trades, newest first, from below the position `before`."""
+        page = await self._query(queries.TRADES, outcome=outcome, before=before, limit=limit)
+        return page.trades
+
+    async def account(self, address: bytes) -> OutcomeAccountView:
+        """Return an account's positions, orders and bonds."""
+        return await self._query(queries.ACCOUNT, address=f"0x{address.hex()}")
+
+    async def history(
+        self, address: bytes, *, before: int | None = None, limit: int = ROWS_DEFAULT
+    ) -> Sequence[OutcomeEntryView]:
+        """Return an account's fills and payouts, newest first, from below the position `before`."""
+        asked = {"address": f"0x{address.hex()}", "before": before, "limit": limit}
+        return (await self._query(queries.HISTORY, **asked)).entries
+
+    async def order(
+        self,
+        outcome: int,
+        side: Side | str,
+        answer: str,
+        size: Amount,
+        price: Amount | None = None,
+        *,
+        lifetime: Lifetime | None = None,
+    ) -> PlaceOutcome:
+        """Build an order on the answer "yes" or "no", at a price such as "0.40".
+
+        Without a price, its limit is 0.02 beyond the best offer, and by default it does not rest.
+
+        Errors: `AmountOffGrid`; without a price, also `NoOutcomeOffer` and `OutcomeClosed`.
+        """
+        way, contracts = (side_of(side), answer_of(answer)), contracts_of(size)
+        if price is None:
+            ticks = protected_price(await self._open_market(outcome), *way)
+            return PlaceOutcome(outcome, *way, ticks, contracts, lifetime or Lifetime.IOC)
+        return PlaceOutcome(outcome, *way, price_ticks(price), contracts, lifetime or Lifetime.GTC)
+
+    async def ticket(self, order: PlaceOutcome) -> OutcomeTicket:
+        """Return an order's `market`, its cost as `units` and `fee_units`, and its `payout_units`.
+
+        Errors: `OutcomeClosed`.
+        """
+        return OutcomeTicket(order, await self._open_market(order.outcome), await self.terms())
+
+    async def _open_market(self, outcome: int) -> OutcomeView:
+        market = await self.get(outcome)
+        if market.state != "open":
+            raise OutcomeClosed(f"outcome market {outcome} is closed; {OutcomeClosed.advice}")
+        return market
