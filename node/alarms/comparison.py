@@ -48,6 +48,9 @@ class Comparison:
         """Compare any one of the vault's rollup blocks."""
         if await self.is_postdated(state, number):
             return "differs"
+        return await self._compare_content(state, number)
+
+    async def _compare_content(self, state: "GuardState", number: int) -> Verdict:
         return await self._records.verdict(number, await state.content(number), await state.last())
 
     async def is_postdated(self, state: "GuardState", number: int) -> bool:
@@ -59,8 +62,11 @@ class Comparison:
         return await self._records.time_ms(number) > 1_000 * latest_s
 
     async def is_in_step(self, state: "GuardState") -> bool:
-        """Whether this node has computed the newest final rollup block."""
-        return not self.final or await self.verdict(state, self.final) == "same"
+        """Whether this node has computed the newest final rollup block.
+
+        Its time does not count: if its block was pruned, only a later time is known.
+        """
+        return not self.final or await self._compare_content(state, self.final) == "same"
 
     async def _newest_state(self) -> "GuardState":
         """Begin anew after a reorganisation, which can put a forged block in a true one's place."""

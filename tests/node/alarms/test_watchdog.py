@@ -8,10 +8,10 @@ import httpx
 import pytest
 import trio
 
-from outcry.consensus.faults import DoppelgangerSeen, RootMismatch
+from outcry.consensus.faults import DoppelgangerSeen, JournalContradiction, RootMismatch
 from outcry.node.alarms import comparison, raising, service, watchdog
 from outcry.node.alarms.raising import TURNS, turn_of
-from outcry.node.faults import TrialLost
+from outcry.node.faults import StorageMismatch, TrialLost
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.evm.guard import Staker, Terms, ValidatorTree, VoteKind
 from outcry.primitives.secp256k1 import EvmKey
@@ -163,6 +163,18 @@ async def test_a_block_from_the_future_is_extended_although_all_have_computed_it
 
 
 @long
+async def test_a_leap_of_time_that_prunes_the_final_block_silences_nobody(scene):
+    watchers, now_s = scene.watchers(1, 1), (await scene.chain.head()).time_s
+    await scene.commit(1)
+    await scene.skip(WINDOW_S)
+    for watcher in watchers:
+        watcher.compute(2, time_ms=1_000 * (now_s + 365 * DAY_S))
+        list(watcher.index.discard_blocks(2))
+    await scene.commit(2, **FORGED)
+    assert await scene.watch(watchers) == [2]
+
+
+@long
 @pytest.mark.parametrize(("days", "computed"), [(1, 2), (4, 1)])
 async def test_after_an_outage_only_the_forged_block_gets_an_alarm(evm, tmp_path, days, computed):
     with Scene(evm, tmp_path, blocks_min=100) as scene:
@@ -248,7 +260,9 @@ def service_of(scene):
 
 
 @long
-@pytest.mark.parametrize("fault", [RootMismatch, DoppelgangerSeen])
+@pytest.mark.parametrize(
+    "fault", [RootMismatch, DoppelgangerSeen, JournalContradiction, StorageMismatch]
+)
 async def test_a_node_that_thieves_have_halted_still_raises_the_alarm(scene, monkeypatch, fault):
     monkeypatch.setattr(watchdog, "IDLE_PAUSE_S", 0.2)
     monkeypatch.setattr(raising, "TURN_S_MAX", 0)
