@@ -50,11 +50,14 @@ class ExchangeContext:
         validators: Sequence[ValidatorGenesis],
         vault: bytes,
         new_buffer: NewBuffer = bytearray,
+        contracts: Sequence[bytes] = (),
     ) -> None:
         self.genesis = genesis
         self.network = network
         self.validators = validators
         self.vault = vault
+        self.contracts = contracts
+        """The addresses of the genesis' tokens on the chain."""
         self.new_buffer = new_buffer
         """Makes room for state that grows without end; in a node, on disk."""
         self.attachments: dict[str, Buffer] = {}

@@ -87,7 +87,7 @@ class Exchange(Queries):
     height 0 and a root of its own. `version` is that of the protocol by which the last block was
     executed. `validators` and `vault` are those of the network's genesis; where the exchange's
     genesis has staking, the former are the first registrations, and the latter names the rollup
-    blocks that they answer for.
+    blocks that they answer for. `contracts` are the addresses of the genesis' tokens.
 
     Errors: `InvalidGenesis`.
     """
@@ -99,11 +99,14 @@ class Exchange(Queries):
         validators: Sequence[ValidatorGenesis] = (),
         vault: bytes = bytes(20),
         new_buffer: NewBuffer = bytearray,
+        contracts: Sequence[bytes] = (),
     ) -> None:
         check_genesis(genesis)
         self.genesis = genesis
         self.network = network
-        self.context = context = ExchangeContext(genesis, network, validators, vault, new_buffer)
+        self.context = context = ExchangeContext(
+            genesis, network, validators, vault, new_buffer, contracts
+        )
         self.accounts, self.engine = context.accounts, context.engine
         context.touched.add(context.accounts.fees)
         self.version = 0

@@ -52,6 +52,7 @@ def restore(
     network: bytes,
     validators: Sequence[ValidatorGenesis] = (),
     vault: bytes = bytes(20),
+    contracts: Sequence[bytes] = (),
 ) -> Exchange:
     """The exchange of which `data` was taken, in the network that began so.
 
@@ -62,7 +63,7 @@ def restore(
         found = sections.read(records)
     except Unreadable as error:
         raise SnapshotUnreadable(str(error)) from None
-    return restored(found, genesis, network, validators, vault, attachments)
+    return restored(found, genesis, network, validators, vault, attachments, contracts=contracts)
 
 
 def attachments_of(exchange: Exchange) -> dict[str, Buffer]:
@@ -102,12 +103,13 @@ def restored(
     attachments: dict[str, Buffer] | None = None,
     new_buffer: NewBuffer = bytearray,
     buffers: Buffers = NO_BUFFERS,
+    contracts: Sequence[bytes] = (),
 ) -> Exchange:
     """The exchange whose records these are, in the network that began so.
 
     Errors: `SnapshotUnreadable` for anything else.
     """
-    exchange = Exchange(genesis, network, validators, vault, new_buffer)
+    exchange = Exchange(genesis, network, validators, vault, new_buffer, contracts)
     exchange.context.attachments = attachments or {}
     try:
         time, accounts = TIME.unpack(kept), ACCOUNTS.unpack(kept)

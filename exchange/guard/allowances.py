@@ -110,9 +110,11 @@ class VaultAllowances(Feature):
         return max(share >> dropped << dropped, self._floor(token))
 
     def _floor(self, token: int) -> int:
-        genesis, later = self.context.genesis, self.context.later_tokens.get(token)
-        size = later.size_units if later else known_size_units(genesis, genesis.tokens[token])
-        return min(AMOUNT_MAX, self.floor_sizes * size)
+        """A later token has none, because voters choose its size."""
+        if token in self.context.later_tokens:
+            return 0
+        genesis = self.context.genesis
+        return min(AMOUNT_MAX, self.floor_sizes * known_size_units(genesis, genesis.tokens[token]))
 
     def record(self) -> VaultAllowancesRecord:
         lowest, stated = list(self._lowest), list(self.stated.items())

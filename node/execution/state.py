@@ -58,10 +58,15 @@ class State:
                 genesis.validators,
                 genesis.vault,
                 new_buffer,
+                _contracts(genesis),
             ),
             Participation.of(genesis, committee),
             first_upgrades(genesis, committee),
         )
+
+
+def _contracts(genesis: NetworkGenesis) -> list[bytes]:
+    return [one.address for one in genesis.contracts]
 
 
 def first_upgrades(
@@ -112,7 +117,9 @@ def read_state(
         )
         with quiet_collector():
             kept = _read(records)
-            exchange = restored(kept, *origin, attachments, new_buffer, buffers)
+            exchange = restored(
+                kept, *origin, attachments, new_buffer, buffers, _contracts(genesis)
+            )
         committee = agreement(genesis).committee
         record, announced = PARTICIPATION.unpack(kept), UPGRADES.unpack(kept)
         participation = None

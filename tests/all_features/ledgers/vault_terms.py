@@ -63,7 +63,8 @@ class TermsReader:
         for token, units in self._allowances.items():
             lowest = min(AMOUNT_MAX, *(held[token] for _, held in self._holdings[first:]))
             share = lowest * self._values["allowance_share"] // 10**6
-            floor = min(AMOUNT_MAX, self._values["allowance_floor"] * context.size_units(token))
+            size = 0 if token in context.later_tokens else context.size_units(token)
+            floor = min(AMOUNT_MAX, self._values["allowance_floor"] * size)
             is_right = max(floor, share * 8 // 9) <= units <= max(floor, share)
             require(is_right, f"token {token} has an allowance of {units} for {lowest} units")
 

@@ -94,9 +94,9 @@ def test_money_that_has_left_for_a_moment_is_missing_for_a_week(world):
     assert world.allowances[QUOTE] == FLOOR
 
 
-def test_a_later_token_gets_the_floor_of_its_size(world):
+def test_a_later_token_has_no_floor(world):
     world.exchange.context.add_token(AdmittedToken(3, Token("NEW", 6), b"c" * 20, 1, 7))
-    assert decode_terms(world.begin().rollup.terms).allowances == {3: 7 * FLOOR}
+    assert decode_terms(world.begin().rollup.terms).allowances == {3: 0}
 
 
 @pytest.mark.parametrize(
