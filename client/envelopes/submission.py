@@ -177,7 +177,9 @@ class Submitter:
         is_closing = isinstance(order, Reduce) and self.is_perpetual(order.market)
         if isinstance(order or action, Place | Replace):
             return not is_closing
-        return isinstance(action, _always_sealed())
+        return any(
+            isinstance(action, kinds) and not closes(action) for kinds, closes in _always_sealed()
+        )
 
     async def sign(self, actions: Sequence[Action], lifetime_blocks: int) -> bytes:
         """An envelope's wire bytes with the next nonce, not sent."""
@@ -359,9 +361,12 @@ class Submitter:
 
 
 @cache
-def _always_sealed() -> tuple[type[Action], ...]:
-    modules = features.submodules("client", "sealing")
-    return tuple(kind for module in modules for kind in module.ALWAYS_SEALED)
+def _always_sealed() -> list[tuple[tuple[type[Action], ...], Callable[[Action], bool]]]:
+    """Each feature's actions that need a seal, and its test for those that close a position."""
+    return [
+        (tuple(module.ALWAYS_SEALED), getattr(module, "closes_position", lambda _: False))
+        for module in features.submodules("client", "sealing")
+    ]
 
 
 def _path(account: bytes) -> str:

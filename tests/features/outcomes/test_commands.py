@@ -128,5 +128,6 @@ def test_withdrawing_all_cancels_orders_and_names_what_waits(alice, bob):
     assert (waiting["outcome 1"], waiting["outcome markets"]) == ({"USD": "2"}, {"USD": "100"})
     assert report["done"][-1]["amounts"] == {"USD": "897"}
     bob("withdraw all --yes")
+    assert "E237" in bob("outcome buy 1 yes 1 0.5", code=1)
     bob("outcome sell 1 yes all 0.5")
     assert "5 of 5 filled" in alice("outcome sell 1 no all")
