@@ -1,4 +1,4 @@
-"""What a price update costs, with many accounts that have three positions each.
+"""What a price update costs, with many accounts that have three positions each, or many markets.
 
     python -m benchmarks.perpetuals
 
@@ -8,20 +8,27 @@ close to their liquidation. Times are processor time for a whole block, state ro
 
 import gc
 from collections.abc import Callable
+from fractions import Fraction
 from random import Random
-from statistics import median
+from statistics import fmean, median
 from time import process_time
 
 from msgspec.structs import replace
 
 from benchmarks.rows import Row, report
+from outcry.consensus.participation.duties import PRICES_ROUND_MS, Facts, OracleDuty
 from outcry.exchange import BlockInput, Exchange, Reported
-from outcry.exchange.types.genesis import ExchangeGenesis, Market, Token
+from outcry.exchange.protocol import NEWEST
+from outcry.exchange.types.genesis import NO_VAULT, ExchangeGenesis, Market, Token
 from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
-from outcry.primitives.prices import Price
+from outcry.features.perpetuals.rules.terms import listed_terms
+from outcry.primitives import codec
+from outcry.primitives.prices import Price, PriceReport, decode_prices
 
 ACCOUNTS = 10_000
 NEAR_ACCOUNTS = 100
+MARKETS = 100
+VOTERS = 5, 52
 REPETITIONS = 15
 SEED = 1
 STEP_PPM = 200  # how far a price moves in a usual second, at most
@@ -102,6 +109,51 @@ class Holders:
         return longest, sum(not margin.positions for margin in self.clearing.margins.values())
 
 
+class Voters:
+    """An exchange without positions, whose voters each report all markets once a second."""
+
+    def __init__(self, voters: int, markets: int) -> None:
+        genesis = replace(_GENESIS, powers=[1] * voters, vault_version=NO_VAULT)
+        self.exchange = exchange = Exchange(genesis, b"n" * 32)
+        self.duty = OracleDuty(range(voters), powers=genesis.powers)
+        self.reports: list[bytes] = []
+        self._draw = Random(SEED)
+        self._voters, self._markets = range(voters), range(1, 1 + markets)
+        self._execute()
+        assert exchange.perpetuals is not None
+        for number in range(len(PRICES), markets):
+            terms = listed_terms(genesis, f"A{number}X", Fraction(1), 1)
+            exchange.perpetuals.add_terms(terms)
+            exchange.context.open_market(terms.market)
+        self.round()
+
+    def round(self) -> tuple[float, float]:
+        """Run one round of the duty; the mean milliseconds of a block in exchange and duty."""
+        times = []
+        for _ in range(1 + PRICES_ROUND_MS // 1_000):
+            self.reports = [self._report() for _ in self._voters]
+            times.append((_ms(self._execute), _ms(self._count)))
+        executing, counting = zip(*times, strict=True)
+        return fmean(executing), fmean(counting)
+
+    def _report(self) -> bytes:
+        draw = self._draw.randrange
+        prices = [Price(market, 100_000 + draw(20), draw(500), 4) for market in self._markets]
+        return codec.encode(PriceReport(prices))
+
+    def _execute(self) -> None:
+        height, time_ms = self.exchange.height + 1, self.exchange.time_ms + 1_000
+        prices = tuple(Reported(place, time_ms, one) for place, one in self._decoded())
+        self.exchange.apply(BlockInput(height, time_ms, (), version=NEWEST, prices=prices))
+
+    def _count(self) -> None:
+        height, time_ms, prices = self.exchange.height, self.exchange.time_ms, self._decoded()
+        self.duty.see(Facts(height, height, 0, (), (), 0, 0, (), 0, time_ms=time_ms, prices=prices))
+
+    def _decoded(self) -> tuple[tuple[int, list[Price]], ...]:
+        return tuple(enumerate(map(decode_prices, self.reports)))
+
+
 def _ms(work: Callable[[], None]) -> float:
     started = process_time()
     work()
@@ -132,5 +184,18 @@ def measure(accounts: int = ACCOUNTS, repetitions: int = REPETITIONS) -> list[Ro
     ]
 
 
+def measure_markets(repetitions: int = REPETITIONS) -> list[Row]:
+    """Updates with many markets beside those with three, for each number of voters."""
+    rows, peer = [], f"{len(PRICES)} markets"
+    for voters in VOTERS:
+        many, few = Voters(voters, MARKETS), Voters(voters, len(PRICES))
+        times = [(*many.round(), *few.round()) for _ in range(repetitions)]
+        update, duty, few_update, few_duty = (list(column) for column in zip(*times, strict=True))
+        size = f"{MARKETS} markets, {voters} voters"
+        rows.append(_row(f"price update, {size}", update, peer, few_update))
+        rows.append(_row(f"duty oracle, {size}", duty, peer, few_duty))
+    return rows
+
+
 if __name__ == "__main__":
-    report(measure(), title="Perpetual futures")
+    report([*measure(), *measure_markets()], title="Perpetual futures")

@@ -19,7 +19,7 @@ REPORT_BYTES_MAX: Final = 4_096  # a larger report says nothing
 _TAG: Final = "outcry/prices/1"
 
 
-class Price(Record):
+class Price(Record, gc=False):
     """The median of a number of `sources` for a market, in its ticks.
 
     Half of them are no further from it than `spread_ppm`.

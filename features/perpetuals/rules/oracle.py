@@ -11,6 +11,7 @@ of all power away from each end.
 
 from collections.abc import Iterable
 from dataclasses import dataclass
+from operator import itemgetter
 from typing import Final
 
 from outcry.exchange.context import ExchangeContext
@@ -32,6 +33,7 @@ DISSENT_PPM_MAX: Final = 10_000  # if reports are further apart, the price is un
 
 GOOD, UNSURE, STALE = "good", "unsure", "stale"
 COUNTS: Final = "counts"
+_PRICE, _POWER = itemgetter(0), itemgetter(1)
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +48,7 @@ class Reading:
     reporting_ppm: int
 
 
-class Report(Record):
+class Report(Record, gc=False):
     """The newest `price` of the validator at a place, from block time `time_ms`."""
 
     place: Unsigned
@@ -97,18 +99,21 @@ class Oracle(Feature):
             return
         time_ms = min(reported.time_ms, self.context.time_ms)
         for price in reported.prices:
-            if price.market < len(markets) and markets[price.market].is_perpetual:
-                self._reports.setdefault(price.market, {})[place] = Report(place, time_ms, price)
+            if (reports := self._reports.get(price.market)) is not None:
+                reports[place] = Report(place, time_ms, price)
+            elif price.market < len(markets) and markets[price.market].is_perpetual:
+                self._reports[price.market] = {place: Report(place, time_ms, price)}
 
     def read(self, market: int) -> Reading:
         """What the reports that count say now."""
         powers = self._inbox.powers
-        reports = sorted(
+        reports = [
             (report.price.ticks, powers[place])
             for place, report in self._reports.get(market, {}).items()
             if self.verdict(report) == COUNTS
-        )
-        total, reporting = sum(powers), sum(power for _, power in reports)
+        ]
+        reports.sort(key=_PRICE)
+        total, reporting = sum(powers), sum(map(_POWER, reports))
         part = reporting * PPM // total
         if not is_quorum(reporting, total):
             return Reading(STALE, 0, part)
@@ -156,7 +161,7 @@ class Oracle(Feature):
 
 def median(reports: list[tuple[int, int]]) -> int:
     """The lowest of ascending (price, power) at which half of their power is reached."""
-    return _reaching(reports, sum(power for _, power in reports), 2)
+    return _reaching(reports, sum(map(_POWER, reports)), 2)
 
 
 def _reaching(reports: Iterable[tuple[int, int]], total: int, parts: int) -> int:
