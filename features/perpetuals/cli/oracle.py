@@ -21,6 +21,7 @@ app = App(
     epilog="Example: outcry oracle status",
 )
 
+MARKET_COLUMNS_ITEMS_MAX = 4  # with more markets, the sources' prices have a row for each market
 VERDICTS = {
     "counts": "yes",
     "none": "no: has not reported",
@@ -75,6 +76,11 @@ def status(
                     if symbol in source.prices
                 },
                 "trouble": source.trouble,
+                "market_troubles": {
+                    symbol: text
+                    for symbol, text in source.market_troubles.items()
+                    if symbol in grids
+                },
                 "rates": {coin: str(to_tokens(ppm, 6)) for coin, ppm in source.rates_ppm.items()},
             }
             for source in found.sources
@@ -130,13 +136,22 @@ def _show(result: dict[str, Any]) -> None:
     if not result["sources"]:
         typer.echo("this node has no sources of prices; to see a validator's, name it in --node")
         return
-    symbols = [market["market"] for market in result["markets"]]
-    cells = [
-        [it["name"], it["kind"], *(it["prices"].get(name, "-") for name in symbols), it["trouble"]]
-        for it in result["sources"]
-    ]
-    columns = ["source", "kind", *(f"{symbol}>" for symbol in symbols), "trouble"]
-    print_table("sources of this node", columns, cells)
+    _show_sources(result["sources"], [market["market"] for market in result["markets"]])
     rates = [[it["name"], *rate] for it in result["sources"] for rate in it["rates"].items()]
     if rates:
         print_table("prices of the stablecoin", ["source", "token", "dollars>"], rates)
+
+
+def _show_sources(sources: list[dict[str, Any]], symbols: list[str]) -> None:
+    beside = symbols if len(symbols) <= MARKET_COLUMNS_ITEMS_MAX else []
+    cells = []
+    for it in sources:
+        prices = (it["prices"].get(symbol, "-") for symbol in beside)
+        reasons = filter(None, map(it["market_troubles"].get, beside))
+        cells.append([it["name"], it["kind"], *prices, it["trouble"] or "; ".join(reasons)])
+    columns = ["source", "kind", *(f"{symbol}>" for symbol in beside), "trouble"]
+    print_table("sources of this node", columns, cells)
+    if not beside:
+        columns = ["market", *(f"{harmless(it['name'])}>" for it in sources)]
+        cells = [[symbol, *(it["prices"].get(symbol, "-") for it in sources)] for symbol in symbols]
+        print_table("prices of these sources", columns, cells)

@@ -1,6 +1,7 @@
 """The route about the prices that validators report, and about this node's own sources."""
 
 from collections.abc import Mapping
+from typing import Final
 
 from outcry.answers.queries import Nothing
 from outcry.exchange import Exchange
@@ -15,16 +16,24 @@ from outcry.features.staking.service.directory import Validators
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.route import Call, Route
 
+UNCACHED_REPORTS_ITEMS_MAX: Final = 256  # clients share a larger answer for a second or more
+
 
 async def read_oracle(call: Call[Nothing, Nothing]) -> OracleView:
     """A network without perpetual markets has no reports; that is no error."""
     node, exchange = call.node, call.node.exchange
-    markets: list[OracleMarketView] = []
-    if exchange.perpetuals is not None:
-        names = await _names(node)  # from here on nothing waits: all of it is of one block
-        markets = [_market(exchange, item, names) for item in exchange.perpetuals.markets()]
-    sources = node.service(PerpetualsService).price_sources()
-    return OracleView(exchange.height, exchange.time_ms, markets, sources)
+    service, perpetuals = node.service(PerpetualsService), exchange.perpetuals
+    if perpetuals is None:
+        return OracleView(exchange.height, exchange.time_ms, [], service.price_sources())
+    names = await _names(node)  # from here on nothing waits: all of it is of one block
+
+    def make() -> OracleView:
+        markets = [_market(exchange, item, names) for item in perpetuals.markets()]
+        return OracleView(exchange.height, exchange.time_ms, markets, service.price_sources())
+
+    if len(perpetuals.clearing.contracts) * len(names) <= UNCACHED_REPORTS_ITEMS_MAX:
+        return make()
+    return service.reports.get(exchange.height, make)
 
 
 async def _names(node: NodeInterface) -> dict[int, str]:

@@ -7,7 +7,12 @@ from outcry.exchange.types.genesis import PPM
 from outcry.features.perpetuals.rules.feature import Perpetuals
 from outcry.features.perpetuals.rules.views import PerpetualView
 from outcry.features.perpetuals.service.oracle.reporting import PriceReporter
-from outcry.features.perpetuals.types.responses import InsuranceView, PriceState, SourceView
+from outcry.features.perpetuals.types.responses import (
+    InsuranceView,
+    OracleView,
+    PriceState,
+    SourceView,
+)
 from outcry.node.api.recent import Recent
 from outcry.node.node import Node
 from outcry.node.service import Service
@@ -17,7 +22,7 @@ ORACLE_SHOWN: Final = Shown(frozenset({"reports"}), {"sources": "market", "sourc
 
 
 class PerpetualsService(Service):
-    """One node's price reporter, which a gateway lacks, and its cached view of the insurance.
+    """One node's price reporter, which a gateway lacks, and its cached views.
 
     Errors: `ConfigInvalid`.
     """
@@ -25,6 +30,7 @@ class PerpetualsService(Service):
     def __init__(self, node: Node) -> None:
         super().__init__(node)
         self.insurance = Recent[InsuranceView]()
+        self.reports = Recent[OracleView]()
         self._reporter: PriceReporter | None = None
         if node.role == "validator":
             self._reporter = PriceReporter(

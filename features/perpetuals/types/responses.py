@@ -212,13 +212,15 @@ class OracleMarketView(msgspec.Struct, frozen=True):
 class SourceView(msgspec.Struct, frozen=True):
     """One of the sources of the node that answers. `prices` are those that it has now, by market;
     `trouble` says why it has none, and is empty otherwise. `rates_ppm` has its price of the
-    margin's stablecoin, by symbol, in millionths of a dollar."""
+    margin's stablecoin, by symbol, in millionths of a dollar. `market_troubles` says why
+    the prices of single markets are missing."""
 
     name: str
     kind: str
     prices: dict[str, Number]
     trouble: str
     rates_ppm: dict[str, Number] = {}
+    market_troubles: dict[str, str] = {}
 
 
 class OracleView(msgspec.Struct, frozen=True):

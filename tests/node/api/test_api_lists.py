@@ -132,8 +132,8 @@ BOUNDS = [
     (
         MARKETS_EVER_ITEMS_MAX,
         """Markets.markets AllStatistics.statistics Perpetuals.markets OracleView.markets
-        SourceView.prices MarginView.positions MarginView.leverage LiquidityPools.pools
-        AccountLiquidity.cover PoolStatisticsList.pools""",
+        SourceView.prices SourceView.market_troubles MarginView.positions MarginView.leverage
+        LiquidityPools.pools AccountLiquidity.cover PoolStatisticsList.pools""",
     ),
     (
         VALIDATORS_ITEMS_MAX,

@@ -30,7 +30,7 @@ class Validator:
         sources = [*(f"{name}:{self.server.url(name)}" for name in names), "own-book"]
         config = configured(self.folder, f"source = {sources}\n{lines}")
         genesis = genesis_on(REAL, dollar)
-        exchange = Exchange(genesis.exchange, genesis.network_id())
+        self.exchange = exchange = Exchange(genesis.exchange, genesis.network_id())
         exchange.apply(BlockInput(1, GENESIS_MS, (), version=3))
         self.reporter = PriceReporter(config, genesis, exchange, lambda: False, lambda: self.now_ms)
         self.tickers = self.reporter._sources[:-1]

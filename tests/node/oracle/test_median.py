@@ -1,6 +1,8 @@
 """A validator reports the median of enough fresh quotes, or nothing."""
 
 from fractions import Fraction
+from math import ceil
+from statistics import median
 
 import pytest
 from hypothesis import given
@@ -81,3 +83,12 @@ def test_a_minority_of_wrong_sources_leaves_the_price_among_the_right_ones(right
 def test_any_quotes_give_a_report_that_others_can_read(prices):
     price = reported(quotes(*prices))
     assert decode_prices(codec.encode(PriceReport([price]))) == [price]
+
+
+@given(st.lists(st.fractions(1, 10**6, max_denominator=1_000), min_size=3, max_size=6))
+def test_price_and_spread_are_those_of_exact_fractions(prices):
+    middle = median(prices)
+    spread_ppm = ceil(median(abs(price - middle) for price in prices) * 10**6 / middle)
+    quotes = [("exchange", Quote(price, 0)) for price in prices]
+    found = price_of(1, Fraction(1, 1_000), quotes, 0, is_development=False)
+    assert found == Price(1, round(middle * 1_000), spread_ppm, len(prices))

@@ -459,11 +459,11 @@ async def test_the_client_is_built_once_and_outside_the_event_loop(world, monkey
 
 
 @each_exchange
-async def test_a_listed_asset_is_asked_for_only_where_the_limit_has_room(world, name):
+async def test_a_listed_asset_is_asked_for_alone_only_at_coinbase(world, name):
     world.server.prices["SOL"] = "150"
     ticker = world.ticker(name, ("BTC", "ETH"))
     follower = ticker.follow("SOL", Fraction(1))
-    assert (follower is not None) == (name in ("bitstamp", "coinbase", "cryptocom"))
+    assert (follower is not None) == (name == "coinbase")
     if follower is not None:
         world.tickers.append(follower)
         await world.poll(follower)

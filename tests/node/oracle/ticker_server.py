@@ -32,8 +32,10 @@ SYMBOLS = {
         "USDCUSD": "USDC",
         "USDTZUSD": "USDT",
         "DAIUSD": "DAI",
+        "XDGUSD": "DOGE",
+        "XXRPZUSD": "XRP",
     },
-    "bitfinex": {"UDC": "USDC", "UST": "USDT"},
+    "bitfinex": {"UDC": "USDC", "UST": "USDT", "ATO": "ATOM"},
 }
 
 
@@ -95,11 +97,54 @@ def _gemini(books: dict[str, Book]) -> Any:
 
 
 def _kraken(books: dict[str, Book]) -> Any:
+    daily = {key: ["30243.40000", "30297.00000"] for key in "cvplh"} | {"t": [34, 38], "o": "1.0"}
     result = {
-        pair: {"a": [ask, "1", size], "b": [bid, "1", size], "c": ["1", "0.1"]}
+        pair: {"a": [ask, "1", size], "b": [bid, "1", size], **daily}
         for pair, (bid, ask, size, _) in books.items()
     }
     return {"error": [], "result": result}
+
+
+def _all_of_bitfinex(books: dict[str, Book]) -> Any:
+    rows = ['["fUSD",0.0003,0.0002,30,16.1,0.0004,2,14.2,0,0,0.0003,15.3,0.1,4e-7,null,null,1,1]']
+    for symbol, (bid, ask, size, _) in books.items():
+        pair = f"t{symbol}{':' * (len(symbol) > 3)}USD"
+        rows.append(f'["{pair}",{bid},{size},{ask},{size},7.5,0.07,1,144.8,1,1,1358182043000]')
+    return f"[{','.join(rows)}]".encode()
+
+
+def _all_of_bitstamp(books: dict[str, Book]) -> Any:
+    return [_bitstamp({one: book}) | {"pair": f"{one}/USD"} for one, book in books.items()]
+
+
+def _all_of_cryptocom(books: dict[str, Book]) -> Any:
+    daily = dict.fromkeys(("a", "c", "h", "l", "oi", "vv"), "1.00")
+    data = [
+        {"i": f"{symbol}_USD", "b": bid, "k": ask, "v": size, "t": str(time_ms), **daily}
+        for symbol, (bid, ask, size, time_ms) in books.items()
+    ]
+    return {"id": "-1", "method": "public/get-tickers", "code": "0", "result": {"data": data}}
+
+
+def _all_of_kraken(books: dict[str, Book]) -> Any:
+    return _kraken({one.removesuffix("USD") + "USD": book for one, book in books.items()})
+
+
+class Bulk(NamedTuple):
+    """The request for all tickers, with its own limit."""
+
+    path: str
+    answer: Callable[[dict[str, Book]], Any]
+    requests: int
+    window_ms: int
+
+
+BULK = {
+    "bitfinex": Bulk("/v2/tickers?symbols=ALL", _all_of_bitfinex, 30, 60_000),
+    "bitstamp": Bulk("/api/v2/ticker/", _all_of_bitstamp, 10_000, 600_000),
+    "cryptocom": Bulk("/exchange/v1/public/get-tickers", _all_of_cryptocom, 100, 1_000),
+    "kraken": Bulk("/0/public/Ticker", _all_of_kraken, 1, 1_000),
+}
 
 
 class Exchange(NamedTuple):
@@ -185,40 +230,49 @@ class TickerServer:
     def answer(self, client: str, asked: Asked) -> tuple[Answer, Failure | None]:
         """What to send, and how that fails."""
         name, exchange = asked.name, DOCUMENTED[asked.name]
+        is_bulk = name in BULK and asked.path == BULK[name].path
         with self._lock:
             self.asked.append(asked)
-            if self._is_too_often(client, name):
+            if self._is_too_often(client, name, BULK[name] if is_bulk else exchange):
                 self.limited += 1
                 return exchange.limit, None
             failure = self.failures.get(name)
             if failure != "stuck" or (name, asked.path) not in self._last:
-                self._last[name, asked.path] = self._current(name, asked.path)
+                self._answers += 1
+                current = self._all(name) if is_bulk else self._current(name, asked.path)
+                self._last[name, asked.path] = current
             if isinstance(failure, Answer):
                 return failure, None
             errors = {"error": exchange.error, "limit": exchange.limit, "html": PAGE}
             return errors.get(failure, self._last[name, asked.path]), failure
 
-    def _is_too_often(self, client: str, name: str) -> bool:
+    def _is_too_often(self, client: str, name: str, limit: Exchange | Bulk) -> bool:
         arrivals, now_ms = self._arrivals[client, name], self._now_ms()
-        while arrivals and arrivals[0] <= now_ms - DOCUMENTED[name].window_ms:
+        while arrivals and arrivals[0] <= now_ms - limit.window_ms:
             arrivals.popleft()
         arrivals.append(now_ms)
-        return len(arrivals) > DOCUMENTED[name].requests
+        return len(arrivals) > limit.requests
 
     def _current(self, name: str, path: str) -> Answer:
         exchange, books = DOCUMENTED[name], {}
-        self._answers += 1
-        time_ms = self._now_ms() - self.lags_ms.get(name, 0)
         found = re.fullmatch(exchange.path + r"([?&]key=\w+)?", path)
         for symbol in found[1].split(",") if found else [""]:
             asset = SYMBOLS.get(name, {}).get(symbol, symbol.upper())
-            price = self.still.get((name, asset), self.prices.get(asset))
-            size = "1.5" if (name, asset) in self.still else f"{self._answers}.5"
-            if price is None:
+            if asset not in self.prices and (name, asset) not in self.still:
                 return exchange.error
-            sides = (f"{Decimal(price) * (1 + side * HALF_SPREAD):f}" for side in (-1, 1))
-            books[symbol] = Book(*self.tops.get(name, sides), size, time_ms)
+            books[symbol] = self._book(name, asset)
         return Answer(200, exchange.answer(books))
+
+    def _all(self, name: str) -> Answer:
+        symbols = {asset: symbol for symbol, asset in SYMBOLS.get(name, {}).items()}
+        books = {symbols.get(asset, asset): self._book(name, asset) for asset in self.prices}
+        return Answer(200, BULK[name].answer(books))
+
+    def _book(self, name: str, asset: str) -> Book:
+        price = self.still.get((name, asset), self.prices.get(asset))
+        size = "1.5" if (name, asset) in self.still else f"{self._answers}.5"
+        sides = (f"{Decimal(price) * (1 + side * HALF_SPREAD):f}" for side in (-1, 1))
+        return Book(*self.tops.get(name, sides), size, self._now_ms() - self.lags_ms.get(name, 0))
 
 
 class _Handler(BaseHTTPRequestHandler):

@@ -8,11 +8,12 @@ Source: docs/operations/oracle.md, What a validator reports.
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from fractions import Fraction
-from math import ceil
-from statistics import median
+from math import lcm
+from statistics import median, median_high, median_low
 from typing import Final
 
 from outcry.exchange.types.genesis import PPM
+from outcry.features.perpetuals.rules.margin import up
 from outcry.features.perpetuals.rules.oracle import SOURCES_MIN
 from outcry.features.perpetuals.service.oracle.source import Kind, Quote, Source
 from outcry.primitives.codec import AMOUNT_MAX
@@ -44,7 +45,7 @@ def fresh_quotes(sources: Sequence[Source], asset: str, now_ms: int) -> dict[Sou
         elif (quote := source.quote(asset, now_ms)) and is_fresh(quote, now_ms):
             found[source] = quote
     moving = [quote.price for source, quote in found.items() if source.kind == "exchange"]
-    if len(moving) >= MOVING_BOOKS_MIN:
+    if quiet and len(moving) >= MOVING_BOOKS_MIN:
         middle = median(moving)
         for source, quote in quiet.items():
             if abs(quote.price - middle) * PPM <= middle * QUIET_DISTANCE_PPM_MAX:
@@ -72,11 +73,19 @@ def price_of(
     counted = _counted(quotes, now_ms, is_development=is_development)
     if not counted:
         return None
-    middle = median(quote.price for quote in counted)
-    distance = median(abs(quote.price - middle) for quote in counted)
+    # Integers are much faster than fractions. The factor keeps both medians whole.
+    scale = 4 * lcm(*(quote.price.denominator for quote in counted))
+    prices = [quote.price.numerator * scale // quote.price.denominator for quote in counted]
+    middle = _whole_median(prices)
+    distance = _whole_median([abs(price - middle) for price in prices])
     recorded = (quote.spread_ppm for quote in counted if isinstance(quote, RecordedQuote))
-    spread_ppm = max([ceil(distance * PPM / middle) if middle else 0, *recorded])
-    return Price(market, in_ticks(middle, tick), min(spread_ppm, AMOUNT_MAX), len(counted))
+    spread_ppm = max([up(distance * PPM, middle) if middle else 0, *recorded])
+    ticks = in_ticks(Fraction(middle, scale), tick)
+    return Price(market, ticks, min(spread_ppm, AMOUNT_MAX), len(counted))
+
+
+def _whole_median(even_numbers: Sequence[int]) -> int:
+    return (median_low(even_numbers) + median_high(even_numbers)) // 2
 
 
 def _counted(

@@ -34,8 +34,15 @@ class OwnBook(Source):
         self._due_ms = due_ms
         self._dollar = margin_token(exchange.genesis)
         self._troubles: dict[str, str] = {}  # by asset
+        self._foreign: set[str] = set()  # listed assets that can never have a market here
+
+    def follow(self, asset: str, _tick: Fraction, /) -> None:
+        if all(token.symbol != asset for token in self._exchange.genesis.tokens):
+            self._foreign.add(asset)
 
     def quote(self, asset: str, now_ms: int) -> Quote | None:
+        if asset in self._foreign:
+            return None
         found = self._middle(asset, now_ms)
         self._troubles[asset] = found if isinstance(found, str) else ""
         self.trouble = "; ".join(dict.fromkeys(filter(None, self._troubles.values())))

@@ -110,10 +110,10 @@ class PriceReporter:
 
     def report(self, now_ms: int) -> Priced:
         """What this validator says at this time; nothing if it has no price at all."""
-        prices = []
+        prices, rate = [], self._rate(now_ms)
         for market, terms in self._perpetuals().items():
-            price = self._price(market, terms, now_ms)
-            self._count(terms.market.symbol, 0 if price is None else price.sources)
+            price = self._price(market, terms, rate, now_ms)
+            self._count(terms, 0 if price is None else price.sources)
             if price is not None:
                 prices.append(price)
         self._reports += bool(prices)
@@ -145,13 +145,13 @@ class PriceReporter:
             self._known = known
         return self._markets
 
-    def _price(self, market: int, terms: Terms, now_ms: int) -> Price | None:
-        quotes = [(source.kind, quote) for source, quote in self._quotes(terms, now_ms).items()]
+    def _price(self, market: int, terms: Terms, rate: Fraction | None, now_ms: int) -> Price | None:
+        quotes = [(one.kind, quote) for one, quote in self._quotes(terms, rate, now_ms).items()]
         return price_of(market, terms.tick, quotes, now_ms, is_development=self._is_development)
 
-    def _quotes(self, terms: Terms, now_ms: int) -> dict[Source, Quote]:
+    def _quotes(self, terms: Terms, rate: Fraction | None, now_ms: int) -> dict[Source, Quote]:
         """The quotes that count, in the margin's token. Only exchanges quote in dollars."""
-        rate, found = self._rate(now_ms), {}
+        found = {}
         for source, quote in fresh_quotes(self._sources, terms.asset, now_ms).items():
             if source.kind == "chain" and not terms.is_slow:
                 continue
@@ -164,18 +164,30 @@ class PriceReporter:
     def _rate(self, now_ms: int) -> Fraction | None:
         return rate_of(self._sources, self._coin, now_ms) if self._coin else Fraction(1)
 
-    def _count(self, symbol: str, sources: int) -> None:
+    def _count(self, terms: Terms, sources: int) -> None:
+        symbol = terms.market.symbol
         before, self._counted[symbol] = self._counted.get(symbol, 0), sources
         if before and not sources:
-            troubles = {item.name: item.trouble for item in self.sources() if item.trouble}
+            troubles = self._troubles_of(terms)
             log.warning("price_not_reported", market=symbol, troubles=troubles)
         elif sources and not before:
             log.info("price_reported", market=symbol, sources=sources)
 
+    def _troubles_of(self, terms: Terms) -> dict[str, str]:
+        """For each source that has no quote of a market, the reason."""
+        now_ms = self._now_ms()
+        quotes = self._quotes(terms, self._rate(now_ms), now_ms)
+        return {
+            source.name: _trouble_with(source, terms.asset) or self._trouble(source, {}, now_ms)
+            for source in self._sources
+            if source not in quotes
+        }
+
     def sources(self) -> list[SourceView]:
         """All that are configured, with the prices that would count now."""
         now_ms = self._now_ms()
-        counted = {terms: self._quotes(terms, now_ms) for terms in self._perpetuals().values()}
+        rate, markets = self._rate(now_ms), self._perpetuals().values()
+        counted = {terms: self._quotes(terms, rate, now_ms) for terms in markets}
         rates, views = rates_of(self._sources, self._coin, now_ms), []
         for source in self._sources:
             prices = {
@@ -185,7 +197,12 @@ class PriceReporter:
             }
             rates_ppm = {self._coin: round(rates[source] * PPM)} if source in rates else {}
             trouble = self._trouble(source, prices, now_ms)
-            views.append(SourceView(source.name, source.kind, prices, trouble, rates_ppm))
+            missing = {
+                terms.market.symbol: reason
+                for terms, quotes in counted.items()
+                if source not in quotes and (reason := _trouble_with(source, terms.asset))
+            }
+            views.append(SourceView(source.name, source.kind, prices, trouble, rates_ppm, missing))
         return views
 
     def _trouble(self, source: Source, prices: Mapping[str, int], now_ms: int) -> str:
@@ -199,11 +216,19 @@ class PriceReporter:
         if source.kind == "exchange" and self._rate(now_ms) is None:
             return f"fewer than {RATE_SOURCES_MIN} exchanges agree on the price of {self._coin}"
         for terms in self._perpetuals().values():
-            if terms.market.symbol not in prices and source.quiet_quote(terms.asset):
-                return f"its book of {terms.asset} stands still, and others do not confirm it"
+            is_missing = not terms.is_listed and terms.market.symbol not in prices
+            if is_missing and (reason := _trouble_with(source, terms.asset)):
+                return reason
         return "" if prices else f"it has no price of the last {QUOTE_AGE_MS_MAX // 1_000} s"
 
     def statistics(self) -> PriceStatistics:
         views = self.sources() if self._perpetuals() else []
         is_up = {view.name: bool(view.prices) and not view.trouble for view in views}
         return PriceStatistics(self._reports, dict(self._counted), is_up)
+
+
+def _trouble_with(source: Source, asset: str) -> str:
+    """Why a source's quote of an asset does not count; empty if that is not known."""
+    if source.quiet_quote(asset) and not source.trouble_with(asset):
+        return f"its book of {asset} stands still, and others do not confirm it"
+    return source.trouble_with(asset)

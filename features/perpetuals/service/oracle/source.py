@@ -37,6 +37,10 @@ class Source(ABC):
         """The newest price of a book that has stood still for a while: it is quiet, or frozen."""
         return None
 
+    def trouble_with(self, _asset: str, /) -> str:
+        """Why the last attempt gave no good quote of this asset; empty if that is not known."""
+        return ""
+
     def follow(self, _asset: str, _tick: Fraction, /) -> "Source | None":
         """Also quote an asset that operators have listed; a source that has to run for that."""
         return None

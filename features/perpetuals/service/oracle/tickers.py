@@ -48,7 +48,8 @@ PRICE_DIGITS_MAX = 12  # before the point, and behind it; more: no quote
 SPREAD_PPM_MAX = 10_000  # of the middle; wider: no quote
 REASON_CHARACTERS_MAX = 80  # of an exchange's own words; the rest is cut off
 
-_PRICE = re.compile(rf"[0-9]{{1,{PRICE_DIGITS_MAX}}}(\.[0-9]{{1,{PRICE_DIGITS_MAX}}})?")
+_DIGITS = f"[0-9]{{1,{PRICE_DIGITS_MAX}}}"
+_PRICE = re.compile(rf"({_DIGITS})(?:\.({_DIGITS}))?(?:e-([0-9]{{1,2}}))?")
 _JSON = msgspec.json.Decoder(float_hook=str)  # no price is ever a float
 _TOO_OFTEN = (418, 429)
 
@@ -76,11 +77,13 @@ class Unusable(Exception):
     """Raised when an answer gives no price; the message says why, and is safe to print."""
 
 
-class _Request(NamedTuple):
-    """A request that is sent again and again."""
+class Request(NamedTuple):
+    """A request that is sent again and again, within the exchange's limit `per_minute`."""
 
     url: str
     assets: list[str]
+    per_minute: int
+    bytes_max: int = ANSWER_BYTES_MAX
 
 
 class Ticker(Source):
@@ -106,6 +109,7 @@ class Ticker(Source):
     ) -> None:
         self.assets = [asset for asset in listed or self.listed if asset in assets]
         self._followers: dict[str, Ticker] = {}  # by asset
+        self._optional: set[str] = set()  # assets whose trouble is not that of the whole source
         self.trouble = "it has not answered yet" if self.assets else "it lists none of the assets"
         self._now_ms = now_ms
         self._url = url or self.base_url
@@ -117,15 +121,16 @@ class Ticker(Source):
         self._troubles: dict[str, str] = {}  # by asset
         self._backoff_ms = 0
         self._wanted_ms = 0  # the pause that the last answer asked for
-        requests: dict[str, _Request] = {}
+        requests: dict[str, Request] = {}
+        limit = self.requests_per_minute
         for asset in self.assets:
-            address = _joined(self._url, self.path(asset))
-            requests.setdefault(address, _Request(address, [])).assets.append(asset)
+            address = joined(self._url, self.path(asset))
+            requests.setdefault(address, Request(address, [], limit)).assets.append(asset)
         self._turn_ms = POLL_INTERVAL_MS // max(len(requests), 1)
         self._turns = deque([*requests.values()] * STABLECOIN_ROUNDS)
         for coin in self.stablecoins:
             if coin in assets:
-                self._turns.appendleft(_Request(_joined(self._url, self.path(coin)), [coin]))
+                self._turns.appendleft(Request(joined(self._url, self.path(coin)), [coin], limit))
 
     @abstractmethod
     def path(self, asset: str, /) -> str:
@@ -144,6 +149,9 @@ class Ticker(Source):
 
     def quiet_quote(self, asset: str, /) -> Quote | None:
         return self._followers.get(asset, self)._quiet_quotes.get(asset)
+
+    def trouble_with(self, asset: str, /) -> str:
+        return self._followers.get(asset, self)._troubles.get(asset, "")
 
     def follow(self, asset: str, _tick: Fraction, /) -> "Ticker | None":
         """Ask on another connection, if the limit has room: a refusal delays no other asset."""
@@ -174,12 +182,13 @@ class Ticker(Source):
             troubles = await self._refresh(request)
             self._backoff_ms = 0
         except Exception as error:  # guard: httpx lets errors of sockets through  # noqa: BLE001
-            about = f" ({request.assets[0]})" if request.assets[0] in self.stablecoins else ""
+            first, *others = request.assets
+            about = f" ({first})" if first in self.stablecoins and not others else ""
             troubles = dict.fromkeys(request.assets, _cause(error) + about)
             self._backoff_ms = min(2 * self._backoff_ms or self._turn_ms, BACKOFF_MS_MAX)
         self._note(troubles)
         left_ms = self._turn_ms - max(self._now_ms() - began_ms, 0)
-        limit_ms = -(-60_000 // self.requests_per_minute)
+        limit_ms = -(-60_000 // request.per_minute)
         return max(left_ms, limit_ms, self._backoff_ms, self._wanted_ms)
 
     async def aclose(self) -> None:
@@ -189,7 +198,7 @@ class Ticker(Source):
         if http is not None:
             await http.aclose()
 
-    async def _refresh(self, request: _Request) -> dict[str, str]:
+    async def _refresh(self, request: Request) -> dict[str, str]:
         """Ask, and keep what can be believed; the trouble with each asset."""
         if self._http is None:
             self._http = await trio.to_thread.run_sync(_client, self._url)
@@ -199,20 +208,19 @@ class Ticker(Source):
         with trio.fail_after(REQUEST_MS_MAX / 1_000):
             async with self._http.stream("GET", request.url) as response:
                 self._wanted_ms = _retry_after_ms(response, self._now_ms())
-                body = await _body(response)
-        answer = self._decoded(response.status_code, body)
-        tops = {asset: self.top(answer, asset) for asset in request.assets}
-        if not any(tops.values()):
-            raise Unusable(f"its answer has no bid and ask of {' or '.join(tops)}")
+                body = await _body(response, request.bytes_max)
+        self._check_refusal(response.status_code, body)
+        if len(body) > request.bytes_max:
+            raise Unusable(f"its answer is larger than {request.bytes_max} bytes")
+        await trio.lowlevel.checkpoint()  # with all tickers, each step takes milliseconds
+        tops = self._read(request, body)
+        await trio.lowlevel.checkpoint()
         made_ms = sent_ms - _cached_ms(response)
         return {asset: self._keep(asset, top, sent_ms, made_ms) for asset, top in tops.items()}
 
-    def _decoded(self, status: int, body: bytes) -> object:
-        """The JSON of an answer that is no error. Errors: `Unusable`."""
-        answer = None
-        with suppress(*UNDECODABLE):
-            answer = _JSON.decode(body)
-        reason = self.refusal(answer)
+    def _check_refusal(self, status: int, body: bytes) -> None:
+        """Check that an answer is no error. Errors: `Unusable`."""
+        reason = self.refusal(decoded(body))
         if status in _TOO_OFTEN or any(words in reason for words in self.too_often):
             self._wanted_ms = self._wanted_ms or self.blocked_ms
             raise Unusable("it refuses: too many requests from this address")
@@ -221,11 +229,15 @@ class Ticker(Source):
             raise Unusable(f"it refuses: {reason[:REASON_CHARACTERS_MAX]}")
         if status != 200:
             raise Unusable(f"it answers with status {status}")
-        if len(body) > ANSWER_BYTES_MAX:
-            raise Unusable(f"its answer is larger than {ANSWER_BYTES_MAX} bytes")
-        if answer is None:
+
+    def _read(self, request: Request, body: bytes) -> dict[str, Top | None]:
+        """Find each asset of a request in its answer. Errors: `Unusable` if none is there."""
+        if (answer := decoded(body)) is None:
             raise Unusable("its answer is not readable as JSON")
-        return answer
+        tops = {asset: self.top(answer, asset) for asset in request.assets}
+        if not any(tops.values()):
+            raise Unusable(f"its answer has no bid and ask of {' or '.join(tops)}")
+        return tops
 
     def _keep(self, asset: str, top: Top | None, sent_ms: int, made_ms: int) -> str:
         """Make a quote of `top` if it is sound; the trouble with it."""
@@ -244,7 +256,9 @@ class Ticker(Source):
 
     def _store(self, asset: str, top: Top, quote: Quote, sent_ms: int) -> str:
         """Store the quote of a book that moves or is quiet; the trouble with it."""
-        before, moved_ms = self._tops.get(asset, (top, sent_ms))
+        # Lists of all tickers include dead ones, so these books are quiet until they first move.
+        first_ms = sent_ms - UNCHANGED_MS_MAX if asset in self._optional else sent_ms
+        before, moved_ms = self._tops.get(asset, (top, first_ms))
         moved_ms = sent_ms if top.has_moved(before) else min(moved_ms, sent_ms)
         self._tops[asset] = top, moved_ms
         self._quiet_quotes.pop(asset, None)
@@ -261,17 +275,26 @@ class Ticker(Source):
         return ""
 
     def _note(self, troubles: dict[str, str]) -> None:
-        had_trouble = any(self._troubles.values())
+        had_trouble = bool(self._troubles and self.trouble)
         self._troubles |= troubles
-        self.trouble = next(filter(None, self._troubles.values()), "")
+        required = (text for asset, text in self._troubles.items() if asset not in self._optional)
+        self.trouble = next(filter(None, required), "")
         if self.trouble and not had_trouble:
             log.warning("price_source_troubled", source=self.name, reason=self.trouble)
         elif had_trouble and not self.trouble:
             log.info("price_source_recovered", source=self.name)
 
 
-def _joined(url: str, path: str) -> str:
-    """A mirror may want a key in its query."""
+def decoded(text: bytes | msgspec.Raw) -> object:
+    """Decode a small answer, or one row of a large one; None if it is too long or malformed."""
+    with suppress(*UNDECODABLE):
+        if len(text) <= ANSWER_BYTES_MAX:
+            return _JSON.decode(text)
+    return None
+
+
+def joined(url: str, path: str) -> str:
+    """Append a path to a URL, and keep its query: a mirror may want a key there."""
     base, _, query = url.partition("?")
     separator = "&" if "?" in path else "?"
     return base.rstrip("/") + path + (separator + query if query else "")
@@ -290,17 +313,17 @@ def _client(url: str) -> "httpx.AsyncClient":
     )
 
 
-async def _body(response: "httpx.Response") -> bytes:
-    """It ends soon after `ANSWER_BYTES_MAX`; httpx itself would unpack any amount at once."""
-    body = b""
+async def _body(response: "httpx.Response", bytes_max: int) -> bytes:
+    """It ends soon after `bytes_max`; httpx itself would unpack any amount at once."""
+    body = bytearray()
     async for chunk in response.aiter_raw():
         body += chunk
-        if len(body) > ANSWER_BYTES_MAX:
-            return body
+        if len(body) > bytes_max:
+            return bytes(body)
     if response.headers.get("Content-Encoding", "").lower() == "gzip":
         with suppress(zlib.error):  # what stays packed is no JSON
-            return zlib.decompressobj(zlib.MAX_WBITS | 16).decompress(body, ANSWER_BYTES_MAX + 1)
-    return body
+            return zlib.decompressobj(zlib.MAX_WBITS | 16).decompress(body, bytes_max + 1)
+    return bytes(body)
 
 
 def _cached_ms(response: "httpx.Response") -> int:
@@ -322,8 +345,11 @@ def _retry_after_ms(response: "httpx.Response", now_ms: int) -> int:
 
 
 def _number(written: object) -> Fraction | None:
-    is_price = isinstance(written, str | int) and _PRICE.fullmatch(str(written))
-    return Fraction(str(written)) if is_price else None
+    found = _PRICE.fullmatch(str(written)) if isinstance(written, str | int) else None
+    if found is None:
+        return None
+    whole, decimals, exponent = found.groups("")
+    return Fraction(int(whole + decimals), 10 ** (len(decimals) + int(exponent or 0)))
 
 
 def _cause(error: BaseException) -> str:

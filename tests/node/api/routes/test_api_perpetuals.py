@@ -4,6 +4,7 @@ import pytest
 import trio
 
 from outcry.exchange.types.actions import Lifetime
+from outcry.features.perpetuals.service import oracle_routes
 from outcry.node.api import recent
 from outcry.node.api.recent import KEPT_S_MIN, PAUSE_TIMES_MIN, Recent
 from tests.node.api.api_client import connected
@@ -118,6 +119,14 @@ async def test_too_few_reports_are_explained_with_who_is_missing(world):
     assert {(item["verdict"], item["price"], item["power_ppm"]) for item in never["reports"]} == {
         ("none", None, 200_000)
     }
+
+
+async def test_clients_share_an_answer_with_many_reports(world, monkeypatch):
+    monkeypatch.setattr(oracle_routes, "UNCACHED_REPORTS_ITEMS_MAX", 14)
+    monkeypatch.setattr(recent, "KEPT_S_MIN", 3_600)
+    first = await world.read("/v1/oracle")
+    await world.block()
+    assert await world.read("/v1/oracle") == first
 
 
 async def test_validators_have_their_names_where_nobody_stakes(tmp_path):
