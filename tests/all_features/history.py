@@ -81,7 +81,7 @@ class History:
         self.block = BlockInput(0, 0, ())
         self._exchange = exchange = scenario.first_state()
         self._blocks = self._make_blocks(scenario, exchange)
-        self._ledger = Ledger(exchange)
+        self._ledger = Ledger(exchange, self.outcome.seen)
         chain = self._blocks.state_chain
         self._proven = ProvenAccounting(exchange, chain, proven, self.outcome.seen)
         self._proportion = Proportion(exchange) if scenario.has_small_limits else None

@@ -26,6 +26,7 @@ from outcry.exchange.types.actions import Place, Side
 from outcry.exchange.types.events.account_event import AccountEvent
 from outcry.exchange.types.genesis import PPM, margin_token
 from outcry.features.amm.types.events import LiquidityAdded, LiquidityRemoved, PoolTransfer
+from outcry.features.feeds.types.events import FeedChanged
 from outcry.features.leases.types import Leased
 from outcry.features.loans.types.events import BidSet, FinderRewarded, PledgesBought
 from outcry.features.marketplace.types import events as shop
@@ -39,6 +40,7 @@ from tests.all_features.findings import Violation, require
 from tests.all_features.ledgers.budget_ledger import BudgetLedger
 from tests.all_features.ledgers.fund_ledger import FundLedger
 from tests.all_features.ledgers.lock_ledger import LockLedger
+from tests.all_features.ledgers.outcome_ledger import OutcomeLedger
 from tests.all_features.ledgers.pool_ledger import PoolLedger
 from tests.all_features.ledgers.shop_ledger import ShopLedger
 from tests.all_features.ledgers.stake_ledger import StakeLedger
@@ -72,7 +74,7 @@ class Ledger:
     the debts that nobody has paid yet.
     """
 
-    def __init__(self, exchange: Exchange) -> None:
+    def __init__(self, exchange: Exchange, seen: Counter[str] | None = None) -> None:
         genesis, network = exchange.genesis, exchange.network
         self.exchange, self.mandates = exchange, Mandates(genesis, network, exchange.context.tokens)
         self.dollars = margin_token(genesis)
@@ -90,6 +92,7 @@ class Ledger:
         self.shop = ShopLedger(exchange, self.mandates)
         self.funds = FundLedger(exchange, self.mandates, self.liquidity)
         self.locks = LockLedger(self.mandates, self.stake_token)
+        self.outcomes = OutcomeLedger(exchange, self.mandates, Counter() if seen is None else seen)
         self.budgets = BudgetLedger(exchange)
         self.stakes = StakeLedger(exchange, self.mandates)
         self.orders: dict[int, Order] = {}
@@ -110,6 +113,7 @@ class Ledger:
         self.verdicts += [] if block.epoch is None else block.epoch.verdicts
         self.mandates.read(block, result)
         self.stakes.begin_block(block)
+        self.outcomes.feeds.begin_block(block, result.events)
         for event in result.events:
             if (rule := RULES.get(type(event))) is not None:
                 try:
@@ -121,6 +125,7 @@ class Ledger:
         self.shop.end_block()
         self.funds.end_block()
         self.locks.end_block()
+        self.outcomes.end_block()
         self.stakes.end_block()
         if self.exchange.staking not in self.exchange.pauses.features:  # else they wait
             self.verdicts = []
@@ -356,6 +361,12 @@ def _pool_transfer(ledger: Ledger, event: PoolTransfer) -> None:
 rule(LiquidityAdded)(lambda ledger, event: ledger.liquidity.open(event))
 rule(LiquidityRemoved)(lambda ledger, event: ledger.liquidity.end(event))
 rule(*LockLedger.EVENTS)(lambda ledger, event: ledger.locks.book(event))
+rule(FeedChanged)(lambda ledger, event: ledger.outcomes.feeds.book(event))
+
+
+@rule(*OutcomeLedger.EVENTS)
+def _outcome_event(ledger: Ledger, event: AccountEvent) -> None:
+    ledger.add(event.account, WALLET, ledger.dollars, ledger.outcomes.book(event))
 
 
 @rule(*FundLedger.EVENTS)

@@ -39,6 +39,7 @@ from outcry.features.marketplace.types import actions as shop
 from outcry.features.marketplace.types.featured import BidForPlacement
 from outcry.features.marketplace.types.terms import escrow_address
 from outcry.features.notes.types import actions as notes
+from outcry.features.outcomes.types.actions import PlaceOutcome
 from outcry.features.perpetuals.types import actions as perpetuals
 from outcry.features.pricing.types.actions import BuyDownloads
 from outcry.features.pricing.types.events import ServicePaid
@@ -258,6 +259,8 @@ class Mandates:
                 yield from self._bond("proof")
             case loans.Bid():
                 yield ("bid", action.token, action.discount_ppm), action.units
+            case PlaceOutcome(outcome, side, answer, price, size):
+                yield ("outcome", outcome, side, answer, price), size
             case _:
                 yield from _allowed_in_pools(action)
                 yield from _allowed_in_staking(action)

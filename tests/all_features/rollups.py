@@ -70,7 +70,7 @@ class RollupReader:
     def _value(self) -> None:
         """Each owner is due what the ledger says, and the withdrawals that still wait."""
         ledger = self._ledger
-        self._due = ledger.liquidity.claims() + ledger.shop.claims()
+        self._due = ledger.liquidity.claims() + ledger.shop.claims() + ledger.outcomes.claims()
         self._due.update(ledger.locks.claims())
         for (owner, _, token, units), count in self._waiting.items():
             self._due[owner, token] += units * count

@@ -27,6 +27,7 @@ from outcry.exchange.types.genesis import (
     Token,
 )
 from outcry.features.crosschain.types import terms
+from outcry.features.feeds.types.records import TIME_MS_MAX
 from outcry.features.funds.rules import tickets
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.guard import GUARDED_VERSION
@@ -46,12 +47,15 @@ OWNERS = (*(validator.evm for validator in VALIDATORS), b"\x01" * 20, b"\x02" * 
 TOPICS = (
     "orders", "triggers", "parents", "auctions", "offers", "margin", "listings", "liquidity",
     "shop", "money", "staking", "people", "notes", "loans", "resolutions", "funds", "locks",
-    "proven",
+    "proven", "outcomes",
 )  # fmt: skip
 """The groups of actions. Consecutive seeds take turns in having each as their main topic."""
 
 COMPANIONS = dict.fromkeys(("parents", "listings", "margin", "liquidity"), ("triggers",))
 """The topics that come with a main one: orders that wait are still there when something ends."""
+
+LATEST_MS = {"proven": 1_000 * (2**32 - 200), "outcomes": TIME_MS_MAX - 200_000}
+"""The latest beginnings of histories whose main topics have times of fewer bits."""
 
 LIMITS = re.compile(
     r"\w+_PER_(BLOCK|UPDATE|MINUTE)_\w*MAX|(BIDS|KEYS|OUTDATED|UNWANTED|UNHASHED)_ITEMS_MAX"
@@ -59,7 +63,7 @@ LIMITS = re.compile(
     r"|(OWNER_)?POSITIONS_MAX|SPONSORS_MAX|ENVELOPE_STEPS_MAX|(PURCHASES|ARBITERS)_ITEMS_MAX"
     r"|TICKETS_MAX|OPEN_LOCKS_ITEMS_MAX|(PROVEN|ASSURED)_ORDERS_MAX|DEVELOPMENT_FLOOR_SIZES"
     r"|(SETTLEMENT|PAYMENTS|COUNT)_WORK_MAX|EPOCH_SETTLEMENTS_MAX|(DELEGATION|UNBONDING)S_ITEMS_MAX"
-    r"|(DEVELOPMENT_)?ALLOWANCE_FLOOR_SIZES"
+    r"|(DEVELOPMENT_)?ALLOWANCE_FLOOR_SIZES|(MAKERS|REPORTED_FEEDS)_ITEMS_MAX"
 )
 """The constants of the exchange that some seeds make small, so that small histories reach them."""
 
@@ -152,7 +156,7 @@ def scenario_of(seed: int) -> Scenario:
     focus = {"auctions": "auction", "listings": "listed", "margin": "one", "parents": "spot"}
     focus["liquidity"] = focus["funds"] = focus["shop"] = "spot"
     has_small_limits = rng.random() < 0.3
-    latest_ms = 1_000 * (2**32 - 200) if main == "proven" else 2**53  # its orders have 32 bits
+    latest_ms = LATEST_MS.get(main, 2**53)
     versions = _versions(rng)
     if genesis.pays_notes and versions[1] >= BALLOTS_VERSION:
         genesis = replace(genesis, vault_version=GUARDED_VERSION)

@@ -42,6 +42,7 @@ from tests.all_features.generators import (  # noqa: F401
     stake_actions,
     token_actions,
 )
+from tests.all_features.generators.outcome_actions import preferred_outcome_action
 from tests.all_features.generators.pool_actions import rest_of_group
 from tests.all_features.generators.proposal_actions import agreed_proposal
 from tests.all_features.generators.proven_actions import preferred_action
@@ -190,7 +191,7 @@ class Traffic:
     def _row(self) -> Row:
         """Orders and their cancellations are frequent under every topic."""
         draw, version = self.draw, self.draw.exchange.version
-        if preferred := preferred_action(draw):
+        if preferred := preferred_action(draw) or preferred_outcome_action(draw):
             return ACTIONS[preferred]
         if draw.chance(0.25):
             return ACTIONS[Place] if draw.chance(0.7) else draw.choice(_ORDERS)

@@ -13,6 +13,7 @@ from outcry.exchange.types.actions import Lifetime, Side
 from outcry.exchange.types.genesis import PPM
 from outcry.features.leases.types import Leased
 from outcry.features.marketplace.types.events import CommissionPaid
+from outcry.features.outcomes.types.events import OutcomeFilled, OutcomeOpened, OutcomeOrderClosed
 from outcry.features.pricing.rules import Pricing
 from outcry.features.pricing.types.events import ServicePaid
 from tests.all_features.findings import require
@@ -45,12 +46,15 @@ class Losses:
             elif type(event) is events.Closed and event.order in self._resting:
                 role = honest[event.account]
                 require(not event.remaining, f"others have ended an order of the {role}")
-        in_pools = ledger.liquidity.claims()
+            elif type(event) is OutcomeOrderClosed and (role := honest.get(event.account)):
+                is_agreed = event.reason in ("filled", "closed")
+                require(is_agreed, f"others have ended an order of the {role}")
+        claims = ledger.liquidity.claims() + ledger.outcomes.claims()
         for owner, role in (*honest.items(), (ledger.insurance, "insurance fund")):
             taken = -self._owners.consent[owner]
             taken -= outside_value(self._exchange, ledger.stake_token, ledger.stakes.slashed[owner])
             for token in self._exchange.context.tokens:
-                held = ledger.owned(owner, token) + in_pools[owner, token]
+                held = ledger.owned(owner, token) + claims[owner, token]
                 taken += outside_value(self._exchange, token, self._deposits[owner, token] - held)
             sentence = f"others have gained {taken:,.2f} USD from the {role} without its consent"
             require(taken <= ROUNDING_DOLLARS, sentence)
@@ -73,6 +77,8 @@ class Payments:
                 self._book_trade(event)
             elif type(event) in (ServicePaid, CommissionPaid):
                 self._pay(event.account, event.token, event.units)
+            elif type(event) in (OutcomeOpened, OutcomeFilled):
+                self._pay(event.account, self._ledger.dollars, event.fee)
             elif type(event) is Leased:
                 self._pay(event.account, self._ledger.stake_token, event.units)
             if type(event) is ServicePaid:

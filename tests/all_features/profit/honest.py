@@ -9,6 +9,7 @@ from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.types import actions as shop
 from outcry.features.staking.types.delegation import Delegate, Unbond
 from outcry.primitives.protocol_versions import BALLOTS_VERSION
+from tests.all_features.profit.outcomes import bookmaker, forecaster
 from tests.all_features.profit.owners import Owners, Script
 from tests.all_features.profit.setting import (
     COIN,
@@ -141,3 +142,4 @@ def delegator(owners: Owners) -> Script:
 
 
 ROLES = maker, taker, holder, sponsor, provider, arbiters, seller, delegator, arbitrageur
+ROLES += forecaster, bookmaker

@@ -20,6 +20,7 @@ from outcry.features.marketplace.types import actions as shop
 from outcry.features.pricing.types.actions import BuySubscription
 from outcry.primitives.liquidity.arithmetic import POOL_TICKS_MAX
 from tests.all_features.actions import ACTIONS
+from tests.all_features.profit import outcomes
 from tests.all_features.profit.honest import ASK, BID, IOC
 from tests.all_features.profit.owners import Owners, Script
 from tests.all_features.profit.setting import (
@@ -263,5 +264,8 @@ STRATEGIES: tuple[Callable[[Owners], Script], ...] = (
     store_reviews,
     flood,
     flood,
+    outcomes.trade_on_the_result,
+    outcomes.bang_the_close,
+    outcomes.walk_dust_orders,
 )
 """Consecutive seeds take turns in playing each of these first."""

@@ -54,13 +54,14 @@ def beginning(seed, version=NEWEST, plant=nullcontext):
         return history.run(STRATEGY_BLOCKS)
 
 
-def first_finding(strategy, version, plant=nullcontext):
-    """The first of `FINDINGS` that a strategy causes alone, and with the real limits."""
+def first_finding(strategy, version, plant=nullcontext, expected=None):
+    """The first expected finding that a strategy causes alone, and with the real limits."""
+    expected = expected or FINDINGS[strategy]
     for seed in range(STRATEGIES.index(strategy), SEEDS_MAX, len(STRATEGIES)):
         if not profit_scenario(seed, version).has_small_limits:
             outcome = beginning(seed, version, plant)
             is_alone = sum(name.startswith("strategy") for name in outcome.seen) == 1
-            if is_alone and outcome.finding and re.search(FINDINGS[strategy], outcome.finding.line):
+            if is_alone and outcome.finding and re.search(expected, outcome.finding.line):
                 return outcome.finding
     pytest.fail(f"no check has noticed {strategy.__name__}")
 
