@@ -15,6 +15,7 @@ from benchmarks.work.full_registers import (
     many_proposals,
     many_stops,
 )
+from benchmarks.work.outcomes import many_outcomes
 from benchmarks.work.timing import Sample
 from benchmarks.work.world import PRICE, WEALTH_UNITS, LargeWorld
 from outcry.exchange.types import actions as core
@@ -326,6 +327,7 @@ STATES: dict[str, Callable[[LargeWorld], Iterator[Sample]]] = {
     "10,000 trailing stops": many_stops,
     "1,000 icebergs at one price": many_icebergs,
     "rewards in 180 tokens": many_rewards,
+    "900 feeds, 3,800 outcome markets": many_outcomes,
     CANCELS_FIRST: many_markets,
 }
 GENESIS_CHANGES = {

@@ -61,6 +61,7 @@ def test_the_long_leaf_of_a_maker_is_work_for_which_the_taker_does_not_pay():
         (large_states.full_shop, {"Lease", "BidForPlacement"}),
         (large_states.many_rewards, {"Together", "Collect"}),
         (full_registers.many_listings, {"Delist", "CloseAccount"}),
+        (large_states.many_outcomes, {"PlaceOutcome", "CancelOutcome", "VoidFeeds"}),
     ],
 )
 def test_actions_with_loops_count_more_work_in_a_larger_state(state, kinds):
