@@ -15,7 +15,10 @@ from outcry.consensus.checkpoint_schedule import CheckpointSchedule
 from outcry.devnet.layout import Layout
 from outcry.devnet.plan import DAY_S
 from outcry.exchange.types.file_request import FetchFile, sign_file_request
+from outcry.exchange.types.scopes import Scope
+from outcry.features.feeds.types.actions import AddFeeds, VoidFeeds
 from outcry.features.marketplace.types.actions import CancelPurchase
+from outcry.features.outcomes.types.actions import OpenOutcome
 from outcry.features.perpetuals.types.actions import AddMargin
 from outcry.features.pricing.service.downloads import DownloadMeter
 from outcry.node.config import ApiSection, NodeSection, P2pSection
@@ -29,6 +32,8 @@ from tests.age import counting
 from tests.age.routes import GET_ROUTES, PROVEN_PATHS, route_counts
 from tests.features.crosschain.service.sides import ManualSolver, ManualSwap
 from tests.features.marketplace.catalog.stall import Stall, bundle, cid, picture
+from tests.features.outcomes.local import operator_wallet, send, terms_from_now
+from tests.features.outcomes.world import buy
 from tests.waiting import WAIT_S, wait_until
 
 SPOT, PERPETUAL, ROOM = "XOM-USD", "BTC-PERP", "XOM-USD"
@@ -39,12 +44,12 @@ LISTING = bundle("A lamp", [picture()])
 class Network:
     """One validator in this process, and two traders."""
 
-    def __init__(self, folder, local, traders):
-        self.folder, self.local, self.traders = folder, local, traders
+    def __init__(self, folder, local, traders, operator):
+        self.folder, self.local, self.traders, self.operator = folder, local, traders, operator
         self.node = local._validator.node
         self.file = traders[0].put_file(Layout(folder).genesis).cid
         self.days = 0
-        self.first_envelope = self.lock = self.purchase = None
+        self.first_envelope = self.lock = self.purchase = self.feed = None
         self.stall = Stall(local, None, *traders)
         self.listing = self.stall.publish(LISTING)
 
@@ -54,6 +59,7 @@ class Network:
             self.local.advance(4)  # perpetual markets open after three good prices
             wait_until(lambda: not self.node.snapshots.is_busy)
             self._trade(*self.traders[:: 1 if self.days % 2 else -1])
+            self._bet(*self.traders)
             self.purchase = self.stall.buy(self.listing)
             self.stall.do(self.stall.buyer, CancelPurchase(self.purchase))
             self.lock = trio.run(self._swap)
@@ -74,6 +80,15 @@ class Network:
             trader.confirm(sent)
             self.first_envelope = self.first_envelope or sent.id
         seller.say(ROOM, f"day {self.days:03}")
+
+    def _bet(self, maker, taker):
+        """Open a market on a new feed, and trade there. That of the day before becomes void."""
+        earlier, self.feed = self.feed, self.days + 1
+        voiding = [VoidFeeds([earlier])] if earlier else []
+        self.operator.confirm(self.operator.authorize(Scope.STAKE))
+        send(self.operator, AddFeeds([terms_from_now(self.local)]), *voiding)
+        send(maker, OpenOutcome(self.feed, 10, 10**6), buy(10, "yes", 60, outcome=self.feed))
+        send(taker, *[buy(1, "no", 40, outcome=self.feed)] * DAILY_TRADES)
 
     async def _swap(self):
         async with client.Trader.connect(self.local.url, self.traders[0].wallet) as trader:
@@ -106,6 +121,7 @@ class Network:
             **dict.fromkeys(["address", "account", "accounts"], self.traders[0].wallet.address),
             **dict.fromkeys(["symbol", "market", "ticker_id"], market),
             "cid": cid(LISTING) if "/shop/" in path else file,
+            "feed": 1 if path.endswith("{feed}") else self.feed,
             "height": index.transaction(self.first_envelope).height,
             "id": f"0x{self.first_envelope.hex()}",
             "index": 0,
@@ -114,6 +130,7 @@ class Network:
             "name": "alice",
             "number": self.purchase if "/purchases/" in path else 1,
             "order": index.orders(self.traders[0].address, limit=1_000)[-1].order,
+            "outcome": self.feed if path.endswith("/book") else 1,
             "request": f"0x{self._file_request().hex()}",
             "room": f"0x{bytes(32).hex()}" if "/private/" in path else ROOM,
             "side": "buy",
@@ -175,4 +192,5 @@ def open_network(folder):
         # Chat and files need a key that is valid by the machine's clock.
         wait_until(lambda: 1_000 * time.time() > local.time_ms)
         traders[0].confirm(traders[0].names.take("alice"))
-        yield Network(folder, local, traders)
+        operator = stack.enter_context(Trader.connect(local.url, operator_wallet(local)))
+        yield Network(folder, local, traders, operator)

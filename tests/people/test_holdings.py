@@ -4,8 +4,10 @@ from unittest.mock import patch
 
 import pytest
 
+from outcry.features.outcomes.types.actions import OpenIndexOutcome
 from outcry.features.proven.client.money import ProvenMoney
 from outcry.node.risk.holdings import holding_sources
+from outcry.storage import DAY_MS
 from tests.all_features.findings import Violation
 from tests.all_features.holdings import check_holdings
 from tests.people.person import invested, network
@@ -22,6 +24,8 @@ def scene(tmp_path_factory):
     """Her holdings in the middle of a move between the ledgers, and the exchange at rest."""
     with network(tmp_path_factory.mktemp("network")) as node, invested(node) as ann:
         ann.confirm(ann.open_market("ETH-USD", price_step="0.1", size_step="0.00001"))
+        at_ms, index = (node.time_ms // DAY_MS + 2) * DAY_MS, ann.grid("BTC-PERP").market
+        ann.confirm(ann.batch([OpenIndexOutcome(index, at_ms, 1, USD)]))
         killed = patch.object(ProvenMoney, "_enter_proven", side_effect=InterruptedError)
         with killed, pytest.raises(InterruptedError):
             ann.proven.move("USD", 70)

@@ -1,23 +1,48 @@
 """The routes of feeds and outcome markets, on a node in this process."""
 
+import time
+
 import httpx
 import pytest
 
-from outcry.features.feeds.service.history import stored_feed
+from outcry.client.faults import RefusedByNode
+from outcry.features.feeds.rules.timing import KEPT_MS
+from outcry.features.feeds.service.history import FeedRecorder, stored_feed
+from outcry.features.feeds.service.tables import EndedFeedRow
 from outcry.features.outcomes.types.actions import OpenIndexOutcome, OpenOutcome
-from tests.features.outcomes.local import add_feed, next_stage, report, send, trader_of
+from outcry.features.outcomes.types.events import OutcomeFilled
+from outcry.storage import ChainRecord
+from tests.features.feeds.world import MATCH
+from tests.features.outcomes.local import (
+    add_feed,
+    advance_to,
+    decide,
+    next_stage,
+    report,
+    send,
+    trader_of,
+)
 from tests.features.outcomes.world import buy, sell
+from tests.node.api.access.patience import be_patient
+from tests.node.api.api_perpetual_world import route_of
+from tests.node.api.api_promise import breaches
+from tests.waiting import wait_until
 
 ANY_FEE = 10**12
 
 
 @pytest.fixture
 def get(outcry_node):
-    with httpx.Client(base_url=f"{outcry_node.url}/v1/", timeout=60) as http:
+    with httpx.Client(base_url=f"{outcry_node.url}/v1/", timeout=60, trust_env=False) as http:
+        document = http.get("openapi.json").json()
 
         def get(path, status=200, **parameters):
             response = http.get(path, params=parameters)
             assert response.status_code == status, response.text
+            if status == 200:
+                responses = document["paths"][route_of(f"/v1/{path}")]["get"]["responses"]
+                [declared], shapes = responses["200"]["content"].values(), document["components"]
+                assert not [*breaches(declared["schema"], response.json(), shapes["schemas"])]
             return response.json()
 
         yield get
@@ -100,3 +125,65 @@ def test_a_network_before_protocol_9_has_neither_feeds_nor_markets(outcry_node, 
     for path in ("outcomes/1", "outcomes/1/book", "outcomes/1/trades"):
         assert get(path, 404)["error"]["code"] == "E379"
     assert "protocol 9" in get("outcome-terms", 409)["error"]["message"]
+
+
+@pytest.mark.long
+def test_a_feed_that_has_left_the_state_is_in_the_history_without_a_proof(outcry_node, get):
+    node = outcry_node._validator.node
+    decide(outcry_node, add_feed(outcry_node), None)
+    add_feed(outcry_node)
+    void = get("feeds/1")
+    assert fields(void, "state reason") == ("void", "cancelled")
+    joined = FeedRecorder().add_snapshot(ChainRecord(node.index.newest()), node.exchange)
+    assert [row.feed for row in joined.rows_of(EndedFeedRow)] == [1]
+
+    advance_to(outcry_node, outcry_node.time_ms + KEPT_MS)
+    assert [one["feed"] for one in get("feeds")["feeds"]] == [2]
+    assert get("feeds/1") == void
+    assert "has left the state" in get("feeds/1/signed-proof", 404)["error"]["message"]
+
+
+@pytest.mark.long
+def test_a_room_comes_and_goes_with_its_market(outcry_node, get):
+    with trader_of(outcry_node) as alice:
+        wait_until(lambda: 1_000 * time.time() > outcry_node.time_ms)  # the chat's clock
+        with pytest.raises(RefusedByNode, match="room"):
+            alice.say("outcome-1", "First")
+        send(alice, OpenOutcome(add_feed(outcry_node), 10, ANY_FEE))
+        alice.say(get("outcomes/1")["room"], "It will pour")
+    assert len(get("chat/outcome-1")["messages"]) == 1
+    assert get("chat/outcome-01", 404)["error"]["code"] == "E806"
+    decide(outcry_node, 1, None)
+    assert get("chat/outcome-1", 404)["error"]["code"] == "E806"
+
+
+@pytest.mark.long
+def test_a_maker_hears_of_its_fill_on_the_account_stream(outcry_node):
+    with trader_of(outcry_node) as alice, trader_of(outcry_node) as bob:
+        send(alice, OpenOutcome(add_feed(outcry_node), 10, ANY_FEE), buy(15, "yes", 60))
+        with alice.stream("account", account=f"0x{alice.address.hex()}") as updates:
+            assert next(updates).is_snapshot
+            send(bob, buy(10, "no", 40))
+            update = next(one for one in updates if one.events_of(OutcomeFilled))
+    [event] = update.events
+    assert event.name == "outcome_filled"
+    assert fields(event.fields, "answer price size is_taker") == ("yes", 60, 10, False)
+
+
+@pytest.mark.process
+def test_graphql_has_a_market_with_its_feed_and_book(outcry_node, monkeypatch):
+    be_patient(monkeypatch)
+    feed = add_feed(outcry_node, MATCH, arguments=(("match", "7"),))
+    with trader_of(outcry_node) as alice:
+        send(alice, OpenOutcome(feed, 1, ANY_FEE), buy(15, "yes", 60))
+    query = """{
+        outcome(outcome: 1) { question feed { arguments } }
+        outcome_book(outcome: 1) { bids }
+        feeds(averages: false) { feeds { feed } }
+    }"""
+    url = f"{outcry_node.url}/v1/graphql"
+    assert httpx.post(url, json={"query": query}, timeout=60, trust_env=False).json()["data"] == {
+        "outcome": {"question": "A match: draw?", "feed": {"arguments": {"match": "7"}}},
+        "outcome_book": {"bids": [[60, 15]]},
+        "feeds": {"feeds": [{"feed": 1}]},
+    }

@@ -1,8 +1,10 @@
 """A request that succeeds in the furnished world, for every route that is read."""
 
 from outcry.features.crosschain import service as crosschain
+from outcry.features.feeds import service as feeds
 from outcry.features.marketdata.service import routes as marketdata
 from outcry.features.marketplace import service as shop
+from outcry.features.outcomes import service as outcomes
 from outcry.features.proven.service import routes as proven
 from outcry.features.staking.types.queries import STAKE, STAKES, STAKING
 from outcry.node.api.application import ROUTES
@@ -21,6 +23,7 @@ ELSEWHERE |= {route.path for route in crosschain.ROUTES}  # `test_lock_routes` a
 ELSEWHERE |= {route.path for route in proven.ROUTES}  # tests/features/proven asks them
 ELSEWHERE |= {route.path for route in marketdata.ROUTES}  # `test_public_routes` asks them
 ELSEWHERE |= {STAKING.path, STAKES.path, STAKE.path}  # `test_api_stakes` asks them
+ELSEWHERE |= {route.path for route in feeds.ROUTES + outcomes.ROUTES}  # see `test_outcome_routes`
 ELSEWHERE.add("/v1/downloads")  # sends a file: tests/features/pricing asks it
 READ = [route for route in ROUTES if route.method == "GET" and route.path not in ELSEWHERE]
 
