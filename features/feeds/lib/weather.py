@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 from fractions import Fraction
+from hashlib import sha256
 from statistics import mean
 from time import gmtime, strftime
 from typing import Final, NamedTuple
@@ -9,7 +10,6 @@ from typing import Final, NamedTuple
 import msgspec
 
 from outcry.features.feeds.lib.reader import FeedReader, ValueMissing, exact, shaped, time_ms
-from outcry.primitives.hashing import digest
 
 PERIOD_HOURS_MAX: Final = 168  # a longer period is refused with E316
 SIMULATED_TENTHS: Final = range(101, 301)  # of a degree; half of them are above 20 degrees
@@ -112,5 +112,5 @@ class SimulatedWeatherReader(FeedReader):
         self._require(not self.terms.choices, "is a number, and cannot have choices")
 
     def value(self, _answer: object, /) -> int:
-        drawn = int.from_bytes(digest("outcry/simulated-weather/1", self.terms.at_ms.to_bytes(8)))
+        drawn = int.from_bytes(sha256(self.terms.at_ms.to_bytes(8)).digest())
         return self._units(Fraction(SIMULATED_TENTHS[drawn % len(SIMULATED_TENTHS)], 10))

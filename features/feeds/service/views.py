@@ -24,9 +24,7 @@ def value_text(exchange: Exchange, terms: FeedTerms | AverageTerms, value: int |
     if isinstance(terms, AverageTerms):
         market = DecimalMarket(exchange, terms.index)
         return f"{market.price(value)} {market.quote}"
-    if terms.choices:
-        return terms.choices[value]
-    return f"{format_units(value, terms.decimals)} {terms.unit}".rstrip()
+    return terms.text(value)
 
 
 def feed_view(exchange: Exchange, feed: Feed) -> FeedView:

@@ -6,6 +6,7 @@ import msgspec
 
 from outcry.exchange.types.actions import MarketId
 from outcry.primitives import codec
+from outcry.primitives.amounts import format_units
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.hashing import digest
 
@@ -62,6 +63,12 @@ class FeedTerms(Record, tag="reported"):
     def allows(self, value: int) -> bool:
         """Whether the feed can have this value."""
         return not self.choices or 0 <= value < len(self.choices)
+
+    def text(self, value: int) -> str:
+        """A value for people, such as "draw" or "1.5 mm"."""
+        if self.choices:
+            return self.choices[value]
+        return f"{format_units(value, self.decimals)} {self.unit}".rstrip()
 
 
 class AverageTerms(Record, tag="average"):

@@ -446,13 +446,13 @@ async def test_a_running_ticker_waits_as_long_as_each_poll_says(world, autojump_
 
 
 async def test_the_client_is_built_once_and_outside_the_event_loop(world, monkeypatch):
-    threads, build = [], tickers._client
+    threads, build = [], tickers.open_client
 
     def watched(url):
         threads.append(threading.current_thread())
         return build(url)
 
-    monkeypatch.setattr(tickers, "_client", watched)
+    monkeypatch.setattr(tickers, "open_client", watched)
     await world.poll(world.ticker("gemini"), 2)
     assert len(threads) == 1
     assert threads[0] is not threading.current_thread()

@@ -184,7 +184,7 @@ class Ticker(Source):
         except Exception as error:  # guard: httpx lets errors of sockets through  # noqa: BLE001
             first, *others = request.assets
             about = f" ({first})" if first in self.stablecoins and not others else ""
-            troubles = dict.fromkeys(request.assets, _cause(error) + about)
+            troubles = dict.fromkeys(request.assets, cause_of(error) + about)
             self._backoff_ms = min(2 * self._backoff_ms or self._turn_ms, BACKOFF_MS_MAX)
         self._note(troubles)
         left_ms = self._turn_ms - max(self._now_ms() - began_ms, 0)
@@ -201,14 +201,14 @@ class Ticker(Source):
     async def _refresh(self, request: Request) -> dict[str, str]:
         """Ask, and keep what can be believed; the trouble with each asset."""
         if self._http is None:
-            self._http = await trio.to_thread.run_sync(_client, self._url)
+            self._http = await trio.to_thread.run_sync(open_client, self._url)
             logging.getLogger("httpx").addFilter(self._discreet)
         self._http.cookies.clear()  # they would pile up
         sent_ms = self._now_ms()
         with trio.fail_after(REQUEST_MS_MAX / 1_000):
             async with self._http.stream("GET", request.url) as response:
-                self._wanted_ms = _retry_after_ms(response, self._now_ms())
-                body = await _body(response, request.bytes_max)
+                self._wanted_ms = retry_after_ms(response, self._now_ms())
+                body = await bounded_body(response, request.bytes_max)
         self._check_refusal(response.status_code, body)
         if len(body) > request.bytes_max:
             raise Unusable(f"its answer is larger than {request.bytes_max} bytes")
@@ -300,7 +300,7 @@ def joined(url: str, path: str) -> str:
     return base.rstrip("/") + path + (separator + query if query else "")
 
 
-def _client(url: str) -> "httpx.AsyncClient":
+def open_client(url: str) -> "httpx.AsyncClient":
     """For a thread: the import and the certificate authorities would hold up votes."""
     import httpx
 
@@ -313,7 +313,7 @@ def _client(url: str) -> "httpx.AsyncClient":
     )
 
 
-async def _body(response: "httpx.Response", bytes_max: int) -> bytes:
+async def bounded_body(response: "httpx.Response", bytes_max: int) -> bytes:
     """It ends soon after `bytes_max`; httpx itself would unpack any amount at once."""
     body = bytearray()
     async for chunk in response.aiter_raw():
@@ -331,7 +331,7 @@ def _cached_ms(response: "httpx.Response") -> int:
     return int((_number(response.headers.get("Age")) or 0) * 1_000)
 
 
-def _retry_after_ms(response: "httpx.Response", now_ms: int) -> int:
+def retry_after_ms(response: "httpx.Response", now_ms: int) -> int:
     """The pause that an error asks for, in seconds or until a date; 0 if it names none."""
     text = "" if response.is_success else response.headers.get("Retry-After", "")
     try:
@@ -352,7 +352,7 @@ def _number(written: object) -> Fraction | None:
     return Fraction(int(whole + decimals), 10 ** (len(decimals) + int(exponent or 0)))
 
 
-def _cause(error: BaseException) -> str:
+def cause_of(error: BaseException) -> str:
     """Why a request failed, never in a library's words: they may repeat a part of the address."""
     import httpx
 

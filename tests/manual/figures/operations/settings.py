@@ -8,6 +8,7 @@ from outcry.cli.operating.init import API_DEFAULT, P2P_DEFAULT
 from outcry.consensus.timing import ROUND_TIMEOUT_MS_MAX, Timing
 from outcry.features.calls.service.servers import CREDENTIAL_S, SECRET_BYTES_MIN
 from outcry.features.calls.service.settings import URLS_MAX
+from outcry.features.feeds.service.settings import INTERVAL_MS_MAX, KINDS_MAX
 from outcry.features.loans.service.service import PROVERS_USUAL_ITEMS_MAX
 from outcry.features.notes.service.settings import WORKERS_MAX
 from outcry.features.perpetuals.service.oracle.choice import REPORT_IDLE_MS_MAX
@@ -54,6 +55,8 @@ FIGURES = [
     f"or a list of up to {SOURCES_MAX} sources",
     f"source's prices, up to {LAG_MS_MAX:,} ms",
     f"this bound, up to {NOISE_PPM_MAX:,} millionths",
+    f"for up to {KINDS_MAX} kinds",
+    f"by kind, up to {INTERVAL_MS_MAX:,} ms",
     f"Above {REPORT_IDLE_MS_MAX:,} the node warns",
     f"In milliseconds, {_least_ms} to {_most_ms:,}",
     f"grows by half with each round that fails, up to {ROUND_TIMEOUT_MS_MAX // 1_000} seconds",
