@@ -208,8 +208,10 @@ def encoded(kind: inspect.Type) -> str:
         return f"readonly ({encoded(kind.item_type)})[]"
     if isinstance(kind, inspect.LiteralType):
         return " | ".join(map(json.dumps, kind.values))
-    if isinstance(kind, inspect.StructType) and kind.tag is None:
-        return f"readonly [{', '.join(f'{one.name}: {encoded(one.type)}' for one in kind.fields)}]"
+    if isinstance(kind, inspect.StructType) and not isinstance(kind.tag, int):
+        tag = [] if kind.tag is None else [f"tag: {json.dumps(kind.tag)}"]
+        named = [f"{one.name}: {encoded(one.type)}" for one in kind.fields]
+        return f"readonly [{', '.join(tag + named)}]"
     return {
         inspect.IntType: "number | bigint",
         inspect.EnumType: "number",

@@ -27,6 +27,8 @@ from outcry.exchange.types.service_prices import ServicePrices
 from outcry.features.amm.types import actions as amm
 from outcry.features.credentials.types import actions as credentials
 from outcry.features.credentials.types.requirements import ClaimRequirement
+from outcry.features.feeds.types.actions import AddFeeds, VoidFeeds
+from outcry.features.feeds.types.records import FeedTerms
 from outcry.features.governance.types import actions as proposals
 from outcry.features.keepers.types import ShowPiece
 from outcry.features.leases.types import EndLease, FileToLease, Lease
@@ -34,6 +36,7 @@ from outcry.features.listings import types
 from outcry.features.loans.types import actions
 from outcry.features.marketplace.types.featured import BidForPlacement, CancelPlacementBid
 from outcry.features.names.types import TakeName
+from outcry.features.outcomes.types import actions as outcomes
 from outcry.features.perpetuals.rules.terms import terms_of
 from outcry.features.perpetuals.types import actions as perpetuals
 from outcry.features.pricing.types.actions import BuyDownloads, BuyLease, BuySubscription
@@ -66,7 +69,12 @@ EXIT = a.Reduce(1, a.Side.SELL, 0, 2**40, a.Lifetime.IOC, RESTING, "")
 STOP = a.Conditional(EXIT, a.Trigger.FALLS, 90, 0, "")
 PROFIT = a.Conditional(EXIT, a.Trigger.RISES, 120, 0, "")
 LISTING = types.OpenMarket("ETH-BTC", 2, 1, 10_000, 5, 100, 500)
+FEED = FeedTerms("Köln", "sports", (("match", "7"),), ("home", "away"), 0, "", 1, 2, 2**41, 4, 5)
 STAKE_ACTIONS = {
+    "addFeeds": AddFeeds([FEED]),
+    "voidFeeds": VoidFeeds([1, 300]),
+    "setOutcomeAccess": outcomes.SetOutcomeAccess(True, ClaimRequirement(18, ["DE"], [1])),
+    "setOutcomeAccess off": outcomes.SetOutcomeAccess(False, None),
     "setBallot": SetBallot([SOMEBODY]),
     "delegate": Delegate(SOMEBODY, LARGE),
     "unbond": Unbond(SOMEBODY, 0),
@@ -157,6 +165,13 @@ ACTIONS = {
     "cancelPlacementBid": CancelPlacementBid(17),
     "answerCheck": AnswerCheck(SOMEBODY, HASH),
     "showPiece": ShowPiece(SOMEBODY, 300, CID, [[HASH, HASH], []]),
+    "openOutcome": outcomes.OpenOutcome(300, 250, LARGE),
+    "openOutcome negative": outcomes.OpenOutcome(300, -129, 0),
+    "openOutcome lowest": outcomes.OpenOutcome(300, 1 - 2**53, 0),
+    "openIndexOutcome": outcomes.OpenIndexOutcome(3, 1_800_000_000_000, 2**31 - 1, LARGE),
+    "placeOutcome": outcomes.PlaceOutcome(300, a.Side.SELL, "no", 40, 70_000, a.Lifetime.GTC),
+    "cancelOutcome": outcomes.CancelOutcome(300, 7),
+    "cancelOutcome all": outcomes.CancelOutcome(300, None),
     **STAKE_ACTIONS,
 }
 

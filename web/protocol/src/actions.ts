@@ -304,3 +304,25 @@ export function addressBytes(address: string): Uint8Array {
     throw new RangeError("an address is 0x and 40 hex digits");
   return unhex(address);
 }
+
+export type OutcomeAnswer = "yes" | "no";
+
+export interface OutcomeOrder {
+  outcome: number;
+  side: Side;
+  answer: OutcomeAnswer;
+  /** That of the answer, in hundredths of the margin token. */
+  price: number;
+  size: number;
+  /** "gtc" unless told. */
+  lifetime?: Lifetime;
+}
+
+/**
+ * Buy or sell contracts. If the market is void, or the network ends before a rollup block has
+ * published the result, each contract of either side pays one half.
+ */
+export function placeOutcome(order: OutcomeOrder): Action {
+  const { outcome, side, answer, price, size, lifetime = "gtc" } = order;
+  return encode.placeOutcome(outcome, SIDES[side], answer, price, size, LIFETIMES[lifetime]);
+}

@@ -13,6 +13,10 @@ export const DISCOUNT_PPM_MAX = 990_000; // of a bid for seized pledges
 export const ACTIONS_MAX = 64;
 export const ROUTE_MARKETS_MAX = 3;
 export const POOL_TICKS_MAX = 887_272; // to either side of the price 1
+export const CONTRACT_TICKS = 100; // the full payout of a contract on an outcome
+export const ORDER_CONTRACTS_MAX = 1_000_000;
+export const INDEX_TICKS_MAX = 2 ** 31 - 1;
+const FEED_TIME_MS_MAX = 2 ** 47;
 const REWARD_DAYS_MAX = 90;
 const POOL_FEES_PPM: readonly unknown[] = [100, 500, 3_000, 10_000];
 /** Actions that hold an order, or trade: nobody is to read them before their place is fixed. */
@@ -20,7 +24,7 @@ const TRADING: readonly unknown[] = [
   ...[KIND.place, KIND.reduce, KIND.placeUntil, KIND.iceberg, KIND.replace, KIND.isolate],
   ...[KIND.conditional, KIND.bracket, KIND.twap, KIND.participate, KIND.allOrNone],
   ...[KIND.offer, KIND.accept, KIND.backstop, KIND.leveraged, KIND.isolateBracket],
-  ...[KIND.convert, KIND.convertAndPay, KIND.placeProven],
+  ...[KIND.convert, KIND.convertAndPay, KIND.placeProven, KIND.placeOutcome],
   ...[KIND.addLiquidity, KIND.increaseLiquidity],
 ];
 /** Actions whose first field is another action. */
@@ -63,6 +67,7 @@ function isWayOut([kind, first]: Action, network: Network): boolean {
 function check(action: Action, network: Network): void {
   const [kind, first, second, third, fourth] = action;
   checkPoolAction(action, network);
+  checkOutcomeAction(action);
   if (kind === KIND.place || kind === KIND.reduce) {
     need(isSteps(third, 0) && isSteps(fourth, 1), "a price and a size that the market can have");
     need(/^[\x21-\x7e]{0,36}$/.test(String(action[7])), "a client id of up to 36 ASCII signs");
@@ -108,6 +113,21 @@ function checkPoolAction(action: Action, network: Network): void {
     need(isUnits(second, 1), "an amount above 0");
   } else if (kind === KIND.openMarketWithPoolFee) {
     need(POOL_FEES_PPM.includes(second), "a pool fee of 0.01, 0.05, 0.3 or 1%");
+  }
+}
+
+function checkOutcomeAction([kind, , second, third, fourth, fifth]: Action): void {
+  if (kind === KIND.placeOutcome) {
+    need(isUnits(fourth, 1) && Number(fourth) < CONTRACT_TICKS, "a price of 0.01 to 0.99");
+    need(
+      isUnits(fifth, 1) && Number(fifth) <= ORDER_CONTRACTS_MAX,
+      `1 to ${ORDER_CONTRACTS_MAX} contracts`,
+    );
+  } else if (kind === KIND.openOutcome) {
+    need(Number.isSafeInteger((second as Signed).value), "a value that a feed can have");
+  } else if (kind === KIND.openIndexOutcome) {
+    need(Number(second) <= FEED_TIME_MS_MAX, "a time in milliseconds");
+    need(isUnits(third, 1) && Number(third) <= INDEX_TICKS_MAX, "a price that an index can have");
   }
 }
 

@@ -129,6 +129,7 @@ export function decode(data: Uint8Array): Value {
       const size = 1 << (tag - 0xd0);
       return new Signed(count(size) - 256 ** size);
     }
+    if (tag === 0xd3) return new Signed(BigInt.asIntN(64, BigInt(hex(take(8)))));
     if (tag >= 0xd9 && tag <= 0xdb) return text(count(1 << (tag - 0xd9)));
     if (tag === 0xdc || tag === 0xdd) return list(count(tag === 0xdc ? 2 : 4));
     throw new Error(`not a record: it has tag ${tag}`);

@@ -10,7 +10,12 @@ export {
   type Permission,
   SCOPE,
 } from "./authorization.ts";
-export { DISCOUNT_PPM_MAX } from "./checks.ts";
+export {
+  CONTRACT_TICKS,
+  DISCOUNT_PPM_MAX,
+  INDEX_TICKS_MAX,
+  ORDER_CONTRACTS_MAX,
+} from "./checks.ts";
 export { allClaims } from "./claims.ts";
 export { bigEndian, concat, decode, encode, hex, unhex, type Value } from "./codec.ts";
 export { Courier } from "./courier.ts";

@@ -2,11 +2,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkActions, needSeal } from "../src/checks.ts";
 import {
+  encoders,
   isolate,
   leveraged,
   Network,
   type PerpetualView,
   place,
+  placeOutcome,
   readGenesis,
   stop,
 } from "../src/index.ts";
@@ -35,4 +37,20 @@ test("an order that brings its margin along is sealed and checked like any other
   assert.ok(needSeal([isolated(9)], network));
   checkActions([isolated(9)], network);
   assert.throws(() => checkActions([isolated(0)], network), { code: "E101" });
+});
+
+test("an order on an outcome is sealed, and nothing that would be void is sent", () => {
+  const network = {} as Network;
+  const order = { outcome: 1, side: "buy", answer: "no", price: 99, size: 1 } as const;
+  assert.ok(needSeal([placeOutcome(order)], network));
+  checkActions([placeOutcome(order), encoders.openOutcome(1, -5, 0)], network);
+  for (const wrong of [
+    placeOutcome({ ...order, price: 100 }),
+    placeOutcome({ ...order, size: 1_000_001 }),
+    encoders.openOutcome(1, -(2n ** 53n), 0),
+    encoders.openIndexOutcome(1, 2 ** 48, 1, 0),
+    encoders.openIndexOutcome(1, 0, 2 ** 31, 0),
+  ]) {
+    assert.throws(() => checkActions([wrong], network), { code: "E101" });
+  }
 });

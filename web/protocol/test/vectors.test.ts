@@ -133,6 +133,25 @@ const ACTIONS: Record<string, a.Action> = {
   cancelPlacementBid: encoders.cancelPlacementBid(17),
   answerCheck: encoders.answerCheck(a.addressBytes(SOMEBODY), HASH),
   showPiece: encoders.showPiece(a.addressBytes(SOMEBODY), 300, CID, [[HASH, HASH], []]),
+  openOutcome: encoders.openOutcome(300, 250, LARGE),
+  "openOutcome negative": encoders.openOutcome(300, -129, 0),
+  "openOutcome lowest": encoders.openOutcome(300, 1 - 2 ** 53, 0),
+  openIndexOutcome: encoders.openIndexOutcome(3, 1_800_000_000_000, 2 ** 31 - 1, LARGE),
+  placeOutcome: a.placeOutcome({
+    outcome: 300,
+    side: "sell",
+    answer: "no",
+    price: 40,
+    size: 70_000,
+  }),
+  cancelOutcome: encoders.cancelOutcome(300, 7),
+  "cancelOutcome all": encoders.cancelOutcome(300, null),
+  addFeeds: encoders.addFeeds([
+    ["reported", "Köln", "sports", [["match", "7"]], ["home", "away"], 0, "", 1, 2, 2 ** 41, 4, 5],
+  ]),
+  voidFeeds: encoders.voidFeeds([1, 300]),
+  setOutcomeAccess: encoders.setOutcomeAccess(true, [18, ["DE"], [1]]),
+  "setOutcomeAccess off": encoders.setOutcomeAccess(false, null),
   setBallot: encoders.setBallot([a.addressBytes(SOMEBODY)]),
   delegate: encoders.delegate(a.addressBytes(SOMEBODY), LARGE),
   unbond: encoders.unbond(a.addressBytes(SOMEBODY), 0),
@@ -155,6 +174,11 @@ test("values are encoded and decoded as in Python", () => {
     assert.equal(hex(encode(value)), wire);
     assert.deepEqual(decode(unhex(String(wire))), value);
   }
+});
+
+test("the lowest value of a feed is decoded", () => {
+  const { wire } = vectors.actions["openOutcome lowest"];
+  assert.deepEqual(decode(unhex(wire)), encoders.openOutcome(300, 1 - 2 ** 53, 0));
 });
 
 test("what is not canonical is neither written nor read", () => {
