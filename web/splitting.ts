@@ -5,7 +5,7 @@ import { dirname, relative, resolve } from "node:path";
 import { type Metafile, type Plugin, transform } from "esbuild";
 
 const ON_DEMAND =
-  /^(src\/(calls|crosschain|device|funds|leaving|liquidity|loans|market\/tools|network|notes|orders\/split|private|proposals|proven|send|shop|staking)|protocol\/src\/(crosschain|funds|notes|shop|states))\//;
+  /^(src\/(calls|claims|crosschain|device|funds|leaving|liquidity|loans|market\/tools|network|notes|orders\/split|outcomes|private|proposals|proven|send|shop|staking)|protocol\/src\/(crosschain|funds|notes|shop|states))\//;
 /** By their first modules, which call `noteUseOf`: until then, nothing of them is prefetched. */
 const LARGE_AREAS = {
   crosschain: "src/crosschain/Panel.tsx",

@@ -52,7 +52,10 @@ async function resize(page, viewport) {
 /** A name that addresses share if they differ only in a number, an id, a token or a query. */
 function viewOf(hash) {
   const [path, query] = hash.split("?");
-  const words = path.replace(/\/account\/.*/, "/account").match(/\b([a-z]+|PERP)\b/g);
+  const words = path
+    .replace(/\/account\/.*/, "/account")
+    .replace(/outcomes\/\d+/, "outcome")
+    .match(/\b([a-z]+|PERP)\b/g);
   return [...words, ...(query ? ["query"] : [])].join("-").toLowerCase();
 }
 

@@ -10,8 +10,10 @@ import subprocess
 
 import pytest
 
+from outcry.features.outcomes.types.actions import OpenOutcome
 from outcry.testing import local_node
 from tests.features.funds.local_fund import open_fund
+from tests.features.outcomes.local import add_feed, send, trader_of
 from tests.page.browser import AXE, DESKTOP, PHONE, chromium, forbid_higher_priorities
 from tests.page.shop.shopping import draft
 from tests.page.wallets.packages import FOLDER, NODE, ROOT, install_packages
@@ -25,6 +27,9 @@ SCREENS = {"desktop": DESKTOP, "phone": PHONE}
 def node(tmp_path_factory):
     with local_node(tmp_path_factory.mktemp("network"), proven=True) as running:
         open_fund(running)
+        feed = add_feed(running, closes_ms=10**8, at_ms=2 * 10**8, deadline_ms=3 * 10**8)
+        with trader_of(running) as opener:
+            send(opener, OpenOutcome(feed, 10, fee_max=10**12))
         yield running
 
 

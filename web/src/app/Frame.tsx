@@ -30,6 +30,7 @@ const VIEWS = {
   portfolio: lazy(async () => (await import("../portfolio/PortfolioPage.tsx")).PortfolioPage),
   private: lazy(async () => (await import("../notes/PrivatePage.tsx")).PrivatePage),
   loans: lazy(async () => (await import("../loans/LoansPage.tsx")).LoansPage),
+  outcomes: lazy(async () => (await import("../outcomes/OutcomesPage.tsx")).OutcomesPage),
   staking: lazy(async () => (await import("../staking/StakingPage.tsx")).StakingPage),
   proposals: lazy(async () => (await import("../proposals/ProposalsPage.tsx")).ProposalsPage),
   shop: lazy(async () => (await import("../shop/ShopPage.tsx")).ShopPage),

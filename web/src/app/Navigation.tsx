@@ -16,7 +16,7 @@ const SECTIONS = [
   { name: "swap", pages: ["swap"], icon: "M4 8h16l-4-4M20 16H4l4 4" },
   {
     name: "earn",
-    pages: ["liquidity", "funds", "loans", "staking", "proposals"],
+    pages: ["liquidity", "funds", "loans", "outcomes", "staking", "proposals"],
     icon: "M3 18l6-6 4 4 8-9m-6 0h6v6",
   },
   { name: "portfolio", pages: ["portfolio", "private"], icon: "M3 8h18v12H3zM8 8V4h8v4M3 13h18" },

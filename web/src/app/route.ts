@@ -16,6 +16,7 @@ export const PAGES = [
   "portfolio",
   "private",
   "loans",
+  "outcomes",
   "staking",
   "proposals",
   "shop",
@@ -23,6 +24,8 @@ export const PAGES = [
 ] as const;
 export type Page = (typeof PAGES)[number];
 
+/** Their addresses name no market: see place.ts. */
+const PAGES_WITH_PLACES: unknown[] = ["outcomes", "proposals", "shop", "explorer"];
 const SYMBOL_CHARACTERS_MAX = 40;
 
 const lastSymbol = remembered("market", "", (found) => typeof found === "string");
@@ -46,7 +49,7 @@ export function showMarket(symbol: string, page: Page = "trade"): void {
 
 function follow(): void {
   const [, page, part] = location.hash.replace(/^#\/network\b/, "#/explorer").split(/[/?]/);
-  const symbol = page === "shop" || page === "explorer" || page === "proposals" ? "" : part;
+  const symbol = PAGES_WITH_PLACES.includes(page) ? "" : part;
   const named = symbol ? network.market(symbol.toUpperCase()) : market.peek();
   const isUnknown = !named && page !== "proven"; // proven markets are not known yet
   if (isUnknown) {

@@ -1,4 +1,4 @@
-// The step that cancels an account's orders. The exits of a position stay, and end with it.
+// The steps that cancel an account's orders. The exits of a position stay, and end with it.
 
 import {
   type AccountView,
@@ -7,6 +7,7 @@ import {
   type MarginView,
   type OfferList,
   type ParentOrders,
+  queries,
   type WaitingOrders,
 } from "@outcry/protocol";
 import { api, network } from "../app/connection.ts";
@@ -20,6 +21,15 @@ export async function orders(draft: Draft, account: AccountView): Promise<void> 
   if (actions.length === 0) return;
   const amounts = network.markets.flatMap(({ symbol }) => draft.take(account, "orders", symbol));
   draft.release(account, t("leaving.orders"), amounts, actions);
+}
+
+export async function outcomeOrders(draft: Draft, account: AccountView): Promise<void> {
+  if (!draft.rows.some(({ item }) => item.startsWith("outcome "))) return;
+  const own = await queries.outcomes.account(api, { address: account.address });
+  const markets = [...new Set(own.orders.map(({ outcome }) => BigInt(outcome)))];
+  const amounts = markets.flatMap((outcome) => draft.take(account, "orders", `outcome ${outcome}`));
+  const actions = markets.map((outcome) => encoders.cancelOutcome(outcome, null));
+  draft.release(account, t("leaving.outcomes"), amounts, actions);
 }
 
 async function cancellations({ address }: AccountView, margin?: MarginView): Promise<Action[]> {

@@ -16,7 +16,7 @@ import { api } from "../app/connection.ts";
 import { tokenOf } from "../app/tokens.ts";
 import { isWalletOpen } from "../loans/own.ts";
 import { amountOf, Draft, negated, totals, type Wait, within } from "./draft.ts";
-import { orders } from "./orders.ts";
+import { orders, outcomeOrders } from "./orders.ts";
 import { positions } from "./positions.ts";
 import { bids, bonds, delegations, pools, purchases, shop, stake, tickets } from "./releases.ts";
 import { hasText, t } from "./texts.ts";
@@ -24,6 +24,7 @@ import { hasText, t } from "./texts.ts";
 const UNKNOWN_ACCOUNT = "E108";
 const PLANNERS = [
   orders,
+  outcomeOrders,
   bids,
   positions,
   pools,

@@ -29,6 +29,7 @@ export function MarketBar() {
         {shownMarket.value.kind === "perpetual" ? <PriceState /> : <Halt />}
       </div>
       <Auction />
+      <SlowIndex />
     </section>
   );
 }
@@ -139,6 +140,11 @@ function PriceState() {
       <Written text={view.note.slice(0, NOTE_CHARACTERS_MAX)} />
     </p>
   );
+}
+
+function SlowIndex() {
+  const isSlow = useComputed(() => perpetual.value?.is_slow).value;
+  return isSlow ? <p class="market-auction">{t("market.slow")}</p> : null;
 }
 
 function Halt() {

@@ -2,12 +2,12 @@
 
 import type { Units } from "@outcry/protocol";
 import { tokenOf } from "../app/tokens.ts";
+import { countryText } from "../claims/countries.ts";
 import { amount, shortened } from "../ui/format.ts";
 import { tamed } from "../ui/Written.tsx";
 import { hasText, t } from "./texts.ts";
 
 const PLACES_MIN = 2;
-const REGIONS = new Intl.DisplayNames("en", { type: "region" });
 const LETTERS = [..."ABCDEFGHIJKLMNOPQRSTUVWXYZ"];
 const NO_COUNTRIES = ["EU", "EZ", "QO", "UN", "XA", "XB", "ZZ"];
 
@@ -34,10 +34,6 @@ export function memberText({ name, address }: { name: string; address: string })
 export function categoryText(category: string): string {
   const key = `shop.category.${category}`;
   return hasText(key) ? t(key) : tamed(category);
-}
-
-export function countryText(code: string): string {
-  return (/^[A-Z]{2}$/.test(code) && REGIONS.of(code)) || tamed(code);
 }
 
 /** The codes and names of all present countries that the browser knows, by name. */

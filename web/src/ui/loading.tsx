@@ -14,7 +14,7 @@ export interface Loading<T> {
   again: () => void;
 }
 
-interface Repetition {
+export interface Repetition {
   everyMs?: number;
   /** While the component is shown, this set has a function that repeats the loading at once. */
   refreshers?: Set<() => Promise<void>>;

@@ -2,15 +2,17 @@
 
 import { useSignal } from "@preact/signals";
 import { address, askToConnect, trader } from "../../account/session.ts";
+import { Requirement, useLacksClaim } from "../../claims/Claims.tsx";
+import { t as claimText } from "../../claims/texts.ts";
 import { Dialog } from "../../ui/Dialog.tsx";
 import { Field } from "../../ui/Field.tsx";
 import { percent } from "../../ui/format.ts";
 import { lazy } from "../../ui/lazy.tsx";
 import { Facts } from "../../ui/Report.tsx";
 import { Menu } from "../controls.tsx";
+import { REFRESH } from "../refreshing.ts";
 import { t } from "../texts.ts";
 import { dayText, priceText } from "../wording.ts";
-import { Requirement, useLacksClaim } from "./Claims.tsx";
 import type { Listed } from "./Listing.tsx";
 import { usePendingPayment } from "./pending.ts";
 
@@ -57,7 +59,7 @@ export function Offer({ view, document }: Listed) {
         problem={!isInStock && stock !== 0 && t("shop.quantity.invalid", { stock })}
         onValue={(text) => (typed.value = text)}
       />
-      {view.requirement && <Requirement {...view.requirement} />}
+      {view.requirement && <Requirement of={view.requirement} class="shop-callout" />}
       {view.delisting_ppm !== 0 && (
         <p class="warning">
           {t("shop.delisting", { share: percent(Number(view.delisting_ppm), 0) })}
@@ -79,11 +81,11 @@ export function Offer({ view, document }: Listed) {
 
 /** The reason why the account cannot buy now, or "". */
 function useObstacle({ number, state, seller, requirement }: Listed["view"]): string {
-  const [lacksClaim, isPending] = [useLacksClaim(requirement), usePendingPayment(number)];
+  const [lacksClaim, isPending] = [useLacksClaim(requirement, REFRESH), usePendingPayment(number)];
   if (isPending) return t("shop.pay.pending");
   if (state !== "open") return t(`shop.listing.${state}`);
   if (seller.address.toLowerCase() === address.value) return t("shop.listing.own");
-  return lacksClaim ? t("shop.claim.missing") : "";
+  return lacksClaim ? claimText("claims.missing") : "";
 }
 
 function Terms({ view }: Pick<Listed, "view">) {

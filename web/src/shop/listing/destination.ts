@@ -1,8 +1,9 @@
 // Checks that a shipping option serves an address, which no validator can read.
 
 import { REMARK_CHARS_MAX } from "@outcry/protocol/shop";
+import { countryText } from "../../claims/countries.ts";
 import { t } from "../texts.ts";
-import { allCountries, countryText } from "../wording.ts";
+import { allCountries } from "../wording.ts";
 
 /** Usual ends of addresses that browsers do not know as countries. */
 const OTHER_NAMES: Record<string, string[]> = {
