@@ -15,6 +15,7 @@ from outcry.features.feeds.types.actions import MOTION_FEEDS_ITEMS_MAX
 from outcry.features.feeds.types.records import (
     ARGUMENT_CHARS_MAX,
     ARGUMENTS_ITEMS_MAX,
+    CHOICE_CHARS_MAX,
     CHOICES_ITEMS_MAX,
     FeedTerms,
 )
@@ -34,7 +35,7 @@ _FORMS: Final = {
     "kind": "a name in small letters, such as weather",
     "arguments": f"up to {ARGUMENTS_ITEMS_MAX} names in small letters, each with up to "
     f"{ARGUMENT_CHARS_MAX} characters of ASCII",
-    "choices": f"up to {CHOICES_ITEMS_MAX} texts of 1 to 40 characters",
+    "choices": f"up to {CHOICES_ITEMS_MAX} texts of 1 to {CHOICE_CHARS_MAX} characters",
 }
 
 

@@ -13,6 +13,8 @@ from outcry.primitives.hashing import digest
 # Anything beyond these bounds is refused with E101.
 TITLE_CHARS_MAX: Final = 120
 CHOICES_ITEMS_MAX: Final = 16
+CHOICE_CHARS_MAX: Final = 40
+UNIT_CHARS_MAX: Final = 16
 ARGUMENTS_ITEMS_MAX: Final = 8
 ARGUMENT_CHARS_MAX: Final = 120
 DECIMALS_MAX: Final = 9
@@ -32,7 +34,7 @@ FeedTime = Annotated[int, msgspec.Meta(ge=0, le=TIME_MS_MAX)]
 
 _Name = Annotated[str, msgspec.Meta(pattern=r"^[a-z][a-z0-9_-]{0,31}\Z")]
 _Argument = Annotated[str, msgspec.Meta(max_length=ARGUMENT_CHARS_MAX, pattern=r"^[ -~]*\Z")]
-_Choice = Annotated[str, msgspec.Meta(min_length=1, max_length=40)]
+_Choice = Annotated[str, msgspec.Meta(min_length=1, max_length=CHOICE_CHARS_MAX)]
 
 
 class FeedTerms(Record, tag="reported"):
@@ -53,7 +55,7 @@ class FeedTerms(Record, tag="reported"):
     ]
     choices: Annotated[tuple[_Choice, ...], msgspec.Meta(max_length=CHOICES_ITEMS_MAX)]
     decimals: Annotated[int, msgspec.Meta(ge=0, le=DECIMALS_MAX)]
-    unit: Annotated[str, msgspec.Meta(max_length=16)]
+    unit: Annotated[str, msgspec.Meta(max_length=UNIT_CHARS_MAX)]
     closes_ms: FeedTime
     at_ms: FeedTime
     deadline_ms: FeedTime
