@@ -31,8 +31,10 @@ log = structlog.get_logger(__name__)
 
 START_S_MAX: Final = 60  # for the node to recover; then the watchdog begins without it
 LAST_LOOK_S_MAX: Final = 30  # after a fault for which the process ends
-HALTING_CODES: Final = frozenset({"E290", "E350", "E351", "E352", "E353", "E433", "E434", "E438"})
-"""The faults that the voters' keys can cause, and after which a supervisor leaves a node down."""
+HALTING_CODES: Final = frozenset(
+    {"E290", "E350", "E351", "E352", "E353", "E433", "E434", "E438", "E612", "E624"}
+)
+"""The faults that the voters' keys may cause, and after which a supervisor leaves a node down."""
 
 
 @dataclass(frozen=True)
