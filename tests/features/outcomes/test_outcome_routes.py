@@ -1,6 +1,9 @@
 """The routes of feeds and outcome markets, on a node in this process."""
 
+import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
+from unittest.mock import patch
 
 import httpx
 import pytest
@@ -8,6 +11,7 @@ import pytest
 from outcry.client.faults import RefusedByNode
 from outcry.features.feeds.rules.timing import KEPT_MS
 from outcry.features.feeds.service.history import FeedRecorder, stored_feed
+from outcry.features.feeds.service.proofs import FeedProofs
 from outcry.features.feeds.service.tables import EndedFeedRow
 from outcry.features.outcomes.types.actions import OpenIndexOutcome, OpenOutcome
 from outcry.features.outcomes.types.events import OutcomeFilled
@@ -26,7 +30,7 @@ from tests.features.outcomes.world import buy, sell
 from tests.node.api.access.patience import be_patient
 from tests.node.api.api_perpetual_world import route_of
 from tests.node.api.api_promise import breaches
-from tests.waiting import wait_until
+from tests.waiting import WAIT_S, wait_until
 
 ANY_FEE = 10**12
 
@@ -187,3 +191,17 @@ def test_graphql_has_a_market_with_its_feed_and_book(outcry_node, monkeypatch):
         "outcome_book": {"bids": [[60, 15]]},
         "feeds": {"feeds": [{"feed": 1}]},
     }
+
+
+@pytest.mark.long
+def test_a_node_without_a_signed_state_asks_for_blocks_until_it_has_one(outcry_node, get):
+    add_feed(outcry_node)
+    outcry_node.advance(0)
+    node, asked = outcry_node._validator.node, threading.Event()
+    node.service(FeedProofs)._states._states.clear()  # as after a restart
+    with patch.object(node, "want_blocks", asked.set), ThreadPoolExecutor() as apart:
+        proof, height = apart.submit(get, "feeds/1/signed-proof"), outcry_node.height
+        assert asked.wait(WAIT_S)
+        while not proof.done():
+            outcry_node.advance(0)
+    assert proof.result()["state"]["proof"]["height"] > height
