@@ -106,7 +106,13 @@ def trade_while_up(cluster: "Cluster", *, everywhere: bool = True) -> bool:
     from outcry.primitives.faults import RemoteFault
 
     async def trade(watch_scope: trio.CancelScope) -> None:
-        plan = LivePlan(perpetuals=everywhere, pools=everywhere, shop=everywhere, proven=True)
+        plan = LivePlan(
+            perpetuals=everywhere,
+            pools=everywhere,
+            shop=everywhere,
+            proven=True,
+            outcomes=everywhere,
+        )
         await _trade(cluster, plan, None)
         watch_scope.cancel()
 

@@ -2,12 +2,9 @@
 
 from contextlib import closing
 
-import trio
-
-from outcry.client import Trader, Viewer
+from outcry.client import Viewer
 from outcry.devnet.cluster import Cluster, Progress
-from outcry.devnet.membership import operator_wallet
-from outcry.devnet.traders import running_nodes
+from outcry.devnet.live.voting import resolve
 from outcry.exchange.types.tokens import FIRST_FUND_ID
 from outcry.features.funds.types.actions import OpenFund
 from outcry.node.genesis.document import deployment_of
@@ -29,13 +26,4 @@ async def _resolve(cluster: Cluster, viewer: Viewer, market: int) -> None:
     deployment = deployment_of(viewer.genesis)
     with closing(Chain([cluster.state.evm], deployment, key=dev_key(0))) as chain:
         motion = OpenFund(FIRST_FUND_ID, market, None, await deploy_factory(chain))
-    validators = await viewer.validators()
-    for node in cluster.state.nodes:
-        wallet = await trio.to_thread.run_sync(operator_wallet, cluster, node.name)
-        if validators.find(wallet.address.lower()):
-            async with Trader.connect(running_nodes(cluster), wallet) as operator:
-                if sent := await operator.validators.authorize_staking():
-                    await operator.confirm(sent)
-                await operator.confirm(await operator.batch([motion]))
-                if await operator.funds.all():
-                    return
+    await resolve(cluster, viewer, motion, lambda operator: operator.funds.all())

@@ -2,6 +2,7 @@
 
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 import msgspec
@@ -13,11 +14,13 @@ from outcry.devnet.cluster import Cluster, Progress
 from outcry.devnet.faults import NoPerpetuals
 from outcry.devnet.live.bots import Maker, Price, Taker
 from outcry.devnet.live.fund import open_fund
+from outcry.devnet.live.outcome_markets import run_outcomes
 from outcry.devnet.live.perpetuals import Index, PerpetualMaker, PerpetualTaker, fill_margin
 from outcry.devnet.live.pools import PROVIDER, fill_pools
 from outcry.devnet.live.price import PriceFeed, random_walk, read_prices, repeated
 from outcry.devnet.live.proven import PROVEN, ProvenMaker, ProvenTaker, fill_accounts
 from outcry.devnet.live.shop.bots import SHOP_BOTS, run_shop
+from outcry.devnet.live.voting import resolve
 from outcry.devnet.oracle import perpetuals_of
 from outcry.devnet.traders import open_traders, running_nodes, spot_tokens
 from outcry.features.perpetuals.types.responses import PerpetualView
@@ -37,6 +40,7 @@ class LivePlan:
     before their order is fixed. With `pools`, a provider first fills three liquidity pools,
     and operators open a fund. With `shop`, a sample shop opens while the bots trade.
     With `proven`, two more bots trade in the proven market, if the network has one.
+    With `outcomes`, the provider also keeps two outcome markets open.
     """
 
     market: str = "XOM-USD"
@@ -47,6 +51,7 @@ class LivePlan:
     pools: bool = False
     shop: bool = False
     proven: bool = False
+    outcomes: bool = False
 
 
 class Moment(msgspec.Struct, frozen=True):
@@ -103,7 +108,7 @@ async def trade_live(
     has_proven = plan.proven and await _is_proven_running(cluster)
     if has_proven:
         needs |= dict.fromkeys(bot_names(PROVEN), spot_tokens(genesis))
-    if plan.pools:
+    if plan.pools or plan.outcomes:
         needs[PROVIDER] = list(range(len(genesis.exchange.tokens)))
     if plan.shop and genesis.exchange.staking is not None:
         needs |= {name: [genesis.exchange.staking.token] for name in SHOP_BOTS}
@@ -132,13 +137,23 @@ async def trade_live(
                 nursery.start_soon(pair.maker.run)
                 nursery.start_soon(pair.taker.run, plan.seed + number)
             nursery.start_soon(_watch, pairs, began, on_progress)
-            if plan.pools:
-                nursery.start_soon(open_fund, cluster, named[PROVIDER], progress)
+            if PROVIDER in named:
+                nursery.start_soon(_open_by_votes, cluster, plan, named[PROVIDER], progress)
             if shop_bots := [named[name] for name in SHOP_BOTS if name in named]:
                 nursery.start_soon(run_shop, shop_bots, progress)
             await ended()
             nursery.cancel_scope.cancel()
         return await _moment(pairs, began)
+
+
+async def _open_by_votes(
+    cluster: Cluster, plan: LivePlan, provider: Trader, progress: Progress
+) -> None:
+    """Open the fund, and then the outcome markets: both need the operators' keys."""
+    if plan.pools:
+        await open_fund(cluster, provider, progress)
+    if plan.outcomes:
+        await run_outcomes(provider, partial(resolve, cluster, provider), progress)
 
 
 async def _perpetual_markets(cluster: Cluster, plan: LivePlan) -> list[PerpetualView]:

@@ -201,6 +201,7 @@ def test_down_ends_a_network_with_bots_as_it_ends_one_without(tmp_path):
     with Viewer.connect(page.split()[-1].rstrip("/")) as viewer:
         assert [pool.positions for pool in viewer.liquidity.pools()] == [3, 3, 3]
         wait_until(viewer.funds.all)
+        wait_until(lambda: len({it.feed.kind for it in viewer.outcomes.list() if it.ask}) == 2)
     vote = shlex.join(OUTCRY[:-1]) + " vote perpetual SOL --price-step 0.001 --size-step 0.1"
     subprocess.run(["sh", "-c", devnet("env", "v0", cwd=tmp_path).stdout + vote], check=True)
     assert devnet("down", cwd=tmp_path).returncode == 0
