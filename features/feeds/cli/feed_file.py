@@ -11,6 +11,7 @@ import msgspec
 import typer
 
 from outcry.cli.options import span
+from outcry.features.feeds.lib.kinds import reader_type
 from outcry.features.feeds.types.actions import MOTION_FEEDS_ITEMS_MAX
 from outcry.features.feeds.types.records import (
     ARGUMENT_CHARS_MAX,
@@ -27,7 +28,6 @@ from outcry.primitives.text.text_files import TextUnreadable, parse_toml, read_t
 from outcry.primitives.text.times import read_time
 
 FILE_BYTES_MAX: Final = 65_536  # a longer file: E345
-DEADLINE_DEFAULT: Final = "6h"  # after the feed's time, in which a source can correct its value
 EXTENSION_DEFAULT: Final = "2h"
 
 _SYNTAX: Final = 'write a number with a point, and a time in quotes, such as "2027-03-05 18:00"'
@@ -55,13 +55,12 @@ class _Entry(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     choices: list[str] = []
     decimals: int = 0
     unit: str = ""
-    deadline: Any = DEADLINE_DEFAULT
+    deadline: Any = None
     extension: str | int = EXTENSION_DEFAULT
 
     def terms(self) -> FeedTerms:
         """Convert the entry. Errors: ValueError, with a sentence that begins with the field."""
         at_ms = _time_ms("at", self.at)
-        is_span = str(self.deadline).rstrip()[-1:].isalpha() and ":" not in str(self.deadline)
         terms = FeedTerms(
             composed(self.title.strip()),
             self.kind,
@@ -71,9 +70,7 @@ class _Entry(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
             composed(self.unit.strip()),
             _time_ms("closes", self.closes),
             at_ms,
-            at_ms + _span_ms("deadline", self.deadline)
-            if is_span
-            else _time_ms("deadline", self.deadline),
+            self._deadline_ms(at_ms),
             _span_ms("extension", self.extension),
             self.cap,
         )
@@ -83,6 +80,13 @@ class _Entry(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
             (name, *_), sentence = mismatch(error, FeedTerms)
             form = _FORMS.get(str(name))
             raise ValueError(f"{name} has to be {form}" if form else sentence) from None
+
+    def _deadline_ms(self, at_ms: int) -> int:
+        if self.deadline is None:
+            return at_ms + reader_type(self.kind).correction_ms
+        if str(self.deadline).rstrip()[-1:].isalpha() and ":" not in str(self.deadline):
+            return at_ms + _span_ms("deadline", self.deadline)
+        return _time_ms("deadline", self.deadline)
 
 
 class _File(msgspec.Struct, frozen=True, forbid_unknown_fields=True):

@@ -39,6 +39,7 @@ class FeedReader(ABC):
     """The request for one feed, and the meaning of its answer. Errors: `FeedArgumentsInvalid`."""
 
     interval_ms: ClassVar[int] = 1_000  # between two requests, unless the operator sets it
+    correction_ms: ClassVar[int] = 6 * 3_600_000  # from a feed's time to its default deadline
 
     def __init__(self, terms: FeedTerms) -> None:
         self.terms = terms

@@ -48,6 +48,7 @@ class SportsReader(FeedReader):
     """The winner, the goals or the margin of a match. A matchday's feeds share one request."""
 
     interval_ms = 30_000
+    correction_ms = 7 * 86_400_000  # any user can edit a result for six days
 
     def _take_arguments(self) -> None:
         league = self._take("league", "[A-Za-z][A-Za-z0-9_-]*", "a shortcut such as bl1")

@@ -76,3 +76,8 @@ def test_a_mistake_is_named(read, old, new, cause):
     with pytest.raises(FeedFileInvalid, match=cause) as caught:
         read(SAMPLE.replace(old, new))
     assert not flaw(caught.value.sentence)
+
+
+def test_a_match_is_counted_only_after_users_can_no_longer_edit_its_result(read):
+    [terms] = read(SAMPLE.replace('"weather"', '"sports"'))
+    assert terms.deadline_ms > AT_MS + 6 * 24 * HOUR_MS
