@@ -15,6 +15,7 @@ from outcry.features.pricing.rules import Pricing
 from outcry.features.staking.rules.stakes import Staking
 
 INDEX_CAP_PERCENT: Final = 1  # of the open interest from which its perpetual market is crowded
+SLOW_CONTRACTS_MAX: Final = 1_000  # on a slow index, which may rest on a single pool
 STAKE_CAP_PERCENT: Final = 50  # of the value of the least stake with a third of the power
 
 
@@ -23,6 +24,8 @@ def source_cap(context: ExchangeContext, feed: Feed) -> int:
     if isinstance(feed.terms, FeedTerms):
         return feed.terms.contracts_max
     terms = context.the(Perpetuals).find(feed.terms.index).contract.terms
+    if terms.is_slow:
+        return SLOW_CONTRACTS_MAX
     return terms.crowded[0] // terms.dollar * INDEX_CAP_PERCENT // 100
 
 

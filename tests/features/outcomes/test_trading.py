@@ -9,7 +9,9 @@ from outcry.exchange.types.resolutions import Move, Suspend
 from outcry.features.credentials.types.errors import ClaimMissing
 from outcry.features.credentials.types.requirements import ClaimRequirement
 from outcry.features.feeds.types.errors import AverageRefused, UnknownFeed
+from outcry.features.governance.rules import Governance
 from outcry.features.outcomes.rules import feature, trading
+from outcry.features.outcomes.rules.caps import source_cap
 from outcry.features.outcomes.types import errors
 from outcry.features.outcomes.types.actions import (
     CancelOutcome,
@@ -146,3 +148,10 @@ def test_orders_give_way_to_their_owners_even_during_a_pause(world):
     world.do(world.alice, CancelAll(None))
     world.run(report=[world.chain.add(world.bob.address, QUOTE, 0, kind=EntryKind.WITHDRAW)])
     assert (world.gain(world.alice), world.balance(world.bob, QUOTE)) == (0, (0, 0))
+
+
+def test_a_slow_index_carries_fewer_contracts(world):
+    context, average = world.exchange.context, world.feeds.average(BTC, 20_000)
+    assert source_cap(context, average) == 100_000
+    context.the(Governance).declared()["slow_index", "BTC-PERP"].apply(1)
+    assert source_cap(context, average) == 1_000

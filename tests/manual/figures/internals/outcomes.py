@@ -14,6 +14,7 @@ FIGURES = [
     f"stays there for {timing.KEPT_MS // DAY_MS} days",
     f"within {OFF_PERCENT_MAX}% of the median",
     f"an index, {caps.INDEX_CAP_PERCENT}% of the open interest",
+    f"carries {caps.SLOW_CONTRACTS_MAX:,} contracts",
     f"bribed voters | {caps.STAKE_CAP_PERCENT}% of",
     f"voters report | {REPORTED_FEEDS_ITEMS_MAX:,} |",
     f"deadline | {timing.AHEAD_MS_MAX // DAY_MS} days |",
