@@ -1,7 +1,7 @@
 // What is looked at before actions are signed. No node can read a sealed envelope, so none can
 // refuse a wrong one in time: it would be void, and cost a bond.
 
-import type { Action } from "./actions.ts";
+import { type Action, SIDES } from "./actions.ts";
 import { STEPS_MAX, UNITS_MAX } from "./amounts.ts";
 import { hex, type Signed } from "./codec.ts";
 import type { Network } from "./network.ts";
@@ -57,7 +57,8 @@ function trades(action: Action): boolean {
 }
 
 /** Whether it only makes a position smaller: now, or at a trigger. */
-function isWayOut([kind, first]: Action, network: Network): boolean {
+function isWayOut([kind, first, side]: Action, network: Network): boolean {
+  if (kind === KIND.placeOutcome) return side === SIDES.sell;
   if (kind === KIND.conditional || kind === KIND.leveraged) {
     return isWayOut(first as Action, network);
   }

@@ -43,6 +43,7 @@ test("an order on an outcome is sealed, and nothing that would be void is sent",
   const network = {} as Network;
   const order = { outcome: 1, side: "buy", answer: "no", price: 99, size: 1 } as const;
   assert.ok(needSeal([placeOutcome(order)], network));
+  assert.ok(!needSeal([placeOutcome({ ...order, side: "sell" })], network));
   checkActions([placeOutcome(order), encoders.openOutcome(1, -5, 0)], network);
   for (const wrong of [
     placeOutcome({ ...order, price: 100 }),
