@@ -42,7 +42,7 @@ def batch_answers(result: bytes, calls: int) -> list[bytes]:
     """The answers to the first calls, empty for one that fails; none if the result is malformed."""
     if len(result) > calls * (ANSWER_BYTES_MAX + 4 * WORD_BYTES):
         return []
-    answers = []
+    answers: list[bytes] = []
     for offset in array_in(words_of(result)):
         start = offset + 3 * WORD_BYTES
         size = int.from_bytes(result[start - WORD_BYTES : start])

@@ -34,12 +34,12 @@ class _Opening(NamedTuple):
     pays_ms: int
     cap: int | None = None
     feed: int | None = None
-    index: str | None = None
+    symbol: str | None = None
 
     async def siblings(self, trader: "Trader") -> "list[OutcomeView]":
         """The newest markets that share its cap."""
         markets = await trader.outcomes.list(feed=self.feed)
-        return [one for one in markets if self.feed or one.feed.index == self.index]
+        return [one for one in markets if self.feed or one.feed.index == self.symbol]
 
 
 @app.command("open", epilog="Example: outcry outcome open BTC-PERP --above 60000 --in 2h")
@@ -129,7 +129,7 @@ async def _on_index(
     threshold = f"{grid.price_text(action.target)} {terms.token}"
     question = f"The index of {grid.symbol}, averaged until {end}: above {threshold}?"
     times = at_ms - terms.window_ms, at_ms + terms.delay_ms
-    return _Opening(action, question, *times, index=grid.symbol)
+    return _Opening(action, question, *times, symbol=grid.symbol)
 
 
 async def _open(

@@ -29,7 +29,7 @@ class Collateral:
     def __init__(self, context: ExchangeContext, token: int) -> None:
         self._context, self.token = context, token
         self.contract_units: int = 10 ** context.tokens[token].decimals
-        self.tick_units = self.contract_units // CONTRACT_TICKS
+        self.tick_units: int = self.contract_units // CONTRACT_TICKS
         self.units = 0
         self.positions: dict[Account, dict[OutcomeMarket, OutcomePosition]] = {}
         self.interest = Counter[Subject]()

@@ -94,7 +94,7 @@ class ChainPrices:
         troubled: set[ChainSource] = set()
         with closing(self):
             while True:
-                await trio.to_thread.run_sync(self.poll, abandon_on_cancel=True)
+                await trio.to_thread.run_sync(self.poll, abandon_on_cancel=True)  # type: ignore[call-arg]
                 before, troubled = troubled, {one for one in self.sources if one.trouble}
                 for source in troubled - before:
                     log.warning("price_source_troubled", source=source.name, reason=source.trouble)
