@@ -24,8 +24,8 @@ def count_reports(
 ) -> FeedCount:
     """Count the reports of these operators. All numbers support their median by power.
 
-    If more than half of the power supports a value, only reports near it meet the duty. Otherwise
-    nobody can tell who is right, and any report does.
+    Reports near the value meet the duty if they have more than half of the power. Otherwise none
+    does, or it would pay to invent one while the source is down.
     """
     numbers = sorted((one, powers[voter]) for voter, one in reports.items() if one is not None)
     middle = median(numbers) if numbers else None
@@ -33,9 +33,9 @@ def count_reports(
     for voter, reported in reports.items():
         support[reported if terms.choices or reported is None else middle] += powers[voter]
     (value, power), total = support.most_common(1)[0], sum(powers.values())
-    has_majority = 2 * power > total
-    dutiful = [voter for voter, one in reports.items() if not has_majority or _is_near(one, value)]
-    return FeedCount(value, is_quorum(power, total), dutiful)
+    near = [voter for voter, reported in reports.items() if _is_near(reported, value)]
+    has_majority = 2 * sum(powers[voter] for voter in near) > total
+    return FeedCount(value, is_quorum(power, total), near if has_majority else [])
 
 
 def _is_near(reported: int | None, value: int | None) -> bool:

@@ -33,10 +33,11 @@ def result(feed):
     ("terms", "values", "expected", "dutiful"),
     [
         (RAIN, [-200, -201, 10**15, SILENT], -200, "ab"),
-        (RAIN, [5, 9, 9, SILENT], 9, "bc"),
-        (RAIN, [5, 9, SILENT, 9], 5, "a"),
+        (RAIN, [5, 9, 9, 9], 9, "bcd"),
+        (RAIN, [5, 9, SILENT, 9], 5, ""),
+        (RAIN, [SILENT, 999, SILENT, SILENT], "no quorum", ""),
         (RAIN, [5, SILENT, 5, SILENT], "no quorum", "ac"),
-        (RAIN, [5, None, None, 5], "no quorum", "abcd"),
+        (RAIN, [5, None, None, 5], "no quorum", ""),
         (RAIN, [None, None, 3, None], None, "abd"),
         (MATCH, [2, 2, 1, 2], 2, "abd"),
         (MATCH, [2, 1, 2, 0], "no quorum", "ac"),
@@ -108,6 +109,7 @@ def test_early_and_impossible_reports_are_ignored(world):
 
 
 def test_silence_extends_the_deadline_up_to_a_bound_and_misses_the_duty_each_time(world):
+    world.begin(powers=[3, 3, 2, 2])
     world.report(7, 7)
     for _ in range(EXTENSIONS_ITEMS_MAX):
         world.next_stage()
