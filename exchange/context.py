@@ -87,6 +87,8 @@ class ExchangeContext:
         self.later_tokens: dict[int, AdmittedToken] = {}
         self.verdicts: Mapping[bytes, bool] = {}
         """On proofs, as far as the block has brought them."""
+        self.clocks: Sequence[tuple[int, int]] = ()
+        """Within a block, its `BlockInput.clocks`."""
         self.reasons = Reasons()
         self.features: dict[type[Feature], Feature] = {}
         self.registry: ValidatorRegistry | None = None

@@ -258,6 +258,7 @@ class Exchange(Queries):
             block.time_ms,
         )
         context.verdicts, context.history = block.proofs, self._history
+        context.clocks = block.clocks
         is_new_version = block.version > self.version
         if is_new_version:
             self.upgrade_to(block.version)

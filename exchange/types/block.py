@@ -178,6 +178,7 @@ class BlockInput:
     pauses        that begin with it, because it fails without them; see `exchange.recovery`
     reports       (validator index, its report to a feature) in the order of the links
     carried       only in a trial of the recovery: the part of the carry-over that is kept
+    clocks        (validator index, the time in its link) in the order of the links
     """
 
     height: int
@@ -191,6 +192,7 @@ class BlockInput:
     pauses: tuple[Pause, ...] = ()
     reports: tuple[tuple[int, ValidatorReport], ...] = ()
     carried: tuple[Admitted, ...] | None = None
+    clocks: tuple[tuple[int, int], ...] = ()
 
 
 class Withdrawal(Record):

@@ -372,7 +372,10 @@ class Execution:
             elif link.answer and (report := decode_report(link.answer)):
                 reports.append((link.author, report))
         fields = tuple(observations), epoch, self.upgrades.version, tuple(prices), proofs
-        return BlockInput(block.height, block.time_ms, verdicts, *fields, reports=tuple(reports))
+        clocks = tuple((link.author, link.time_ms) for link in block.links)
+        return BlockInput(
+            block.height, block.time_ms, verdicts, *fields, reports=tuple(reports), clocks=clocks
+        )
 
     def _rehearsed(self, given: BlockInput) -> BlockInput:
         """The same block with the pauses that it needs. Errors: those of `rehearse`."""

@@ -24,7 +24,7 @@ from outcry.exchange.pauses import Pauses
 from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.events import NO_SOURCE
-from outcry.exchange.types.reports import OwedReports, ValidatorReport
+from outcry.exchange.types.reports import NONE_OWED, OwedReports, ValidatorReport
 from outcry.exchange.types.resolutions import MotionRefused
 from outcry.exchange.types.scopes import NOBODY
 from outcry.features.feeds.rules.averages import Average, Averages
@@ -114,7 +114,8 @@ class Feeds(StakedFeature):
                     self.reported[number][holders[validator]] = value
 
     def owed_reports(self) -> OwedReports:
-        return OwedReports(self.chances, self.hits)
+        """None during a pause, which can keep the count from starting anew with each epoch."""
+        return NONE_OWED if self._resumed_ms == NEVER else OwedReports(self.chances, self.hits)
 
     def due_ms(self) -> int:
         return min(self.table.deadlines.next_ms, self.averages.beginnings.next_ms)

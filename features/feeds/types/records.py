@@ -80,6 +80,10 @@ class AverageTerms(Record, tag="average"):
     closes_ms: FeedTime
     at_ms: FeedTime
 
+    def allows(self, value: int) -> bool:
+        """Whether the feed can have this value."""
+        return value > 0
+
 
 class Feed(Record):
     """A feed. It has a `value` once it is decided, and loses it if it becomes void.

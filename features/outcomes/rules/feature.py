@@ -24,12 +24,13 @@ from outcry.exchange.types.pauses import ActionPaused
 from outcry.features.credentials.rules import Credentials
 from outcry.features.credentials.rules.restrictions import ACCESS_WORK
 from outcry.features.feeds.rules import Feeds
-from outcry.features.feeds.types.records import Feed, FeedTerms
+from outcry.features.feeds.types.records import Feed
 from outcry.features.outcomes.rules.books import OutcomeOrder
 from outcry.features.outcomes.rules.caps import source_cap, stake_cap
 from outcry.features.outcomes.rules.collateral import Collateral
+from outcry.features.outcomes.rules.halts import OutcomeHalts
 from outcry.features.outcomes.rules.lifecycle import OutcomeMarkets
-from outcry.features.outcomes.rules.markets import OutcomeMarket, is_trading
+from outcry.features.outcomes.rules.markets import OutcomeMarket
 from outcry.features.outcomes.rules.records import (
     OutcomeMarketRecord,
     OutcomeOrderRecord,
@@ -73,6 +74,7 @@ class Outcomes(Custodian):
         self.token, self.collateral = token, Collateral(context, token)
         self.trading = OutcomeTrading(context, self.collateral)
         self.markets = OutcomeMarkets(context, self.collateral, self.trading)
+        self.halts = OutcomeHalts(context)
         self.access = SetOutcomeAccess(is_on=True, requirement=None)
         self.bond = BOND_DOLLARS * self.collateral.contract_units
         self.opening_fee = OPENING_DOLLARS * self.collateral.contract_units
@@ -131,6 +133,7 @@ class Outcomes(Custodian):
         return self.markets.due.next_ms
 
     def begin_block(self) -> None:
+        self.halts.read_clocks()
         if self.context.time_ms >= self.due_ms():
             self.markets.work()
 
@@ -180,14 +183,12 @@ class Outcomes(Custodian):
 
     def _check_question(self, feed: Feed, target: int) -> None:
         """Check that there can be a new market on this. Errors: `OutcomeRefused`."""
-        if not is_trading(feed, self.context.time_ms):
-            raise OutcomeRefused(f"trading on feed {feed.number} has closed; choose a later one")
-        if isinstance(feed.terms, FeedTerms) and not feed.terms.allows(target):
-            raise OutcomeRefused(f"there is no such choice; see outcry feed show {feed.number}")
+        if reason := self.halts.reason(feed):
+            raise OutcomeRefused(f"{reason}; choose another feed or time")
+        if not feed.terms.allows(target):
+            raise OutcomeRefused(f"the feed has no such value; see outcry feed show {feed.number}")
         if (equal := self.markets.by_feed.get(feed.number, {}).get(target)) is not None:
             raise OutcomeRefused(f"outcome market {equal.number} asks the same; trade there")
-        if 0 < self._resolutions.ends_ms < feed.next_ms + self._feeds.timing.delay_ms:
-            raise OutcomeRefused("the network may end before the result; use its successor")
         if len(self.markets.by_number) >= MARKETS_ITEMS_MAX:
             raise OutcomeRefused(f"there are {MARKETS_ITEMS_MAX} markets; wait until some end")
 
@@ -198,8 +199,8 @@ class Outcomes(Custodian):
         Errors: `UnknownOutcome`, `OutcomeClosed`, those of `_check_access` and `OutcomeTrading`.
         """
         market = self.markets.find(action.outcome)
-        if not is_trading(market.feed, self.context.time_ms):
-            raise OutcomeClosed(f"outcome market {market.number} is closed; {OutcomeClosed.advice}")
+        if reason := self.halts.reason(market.feed):
+            raise OutcomeClosed(f"{reason}; {OutcomeClosed.advice}")
         if action.side is Side.BUY:
             self._check_access(request.account)
         room = max(0, self.cap(market.feed) - self.collateral.interest[market.subject])
@@ -322,6 +323,7 @@ class Outcomes(Custodian):
             self.access,
             [OutcomeMarketRecord.of(one, due_ms.get(number)) for number, one in markets.items()],
             [OutcomeOrderRecord.of(order) for order in self.trading.books.orders.values()],
+            sorted(self.halts.clocks.items()),
             self._resolutions.votes_for(SetOutcomeAccess),
         )
 
@@ -330,6 +332,7 @@ class Outcomes(Custodian):
         self.opened, self.trading.placed = record.opened, record.placed
         self.collateral.units = self._counted = record.collateral
         self.stake_cap, self.access = record.stake_cap, record.access
+        self.halts.clocks = dict(record.clocks)
         for kept in record.markets:
             terms = self._feeds.table.find(kept.feed), kept.target, accounts[kept.opener], kept.bond
             market = OutcomeMarket(kept.number, *terms, kept.last_ticks, kept.volume)

@@ -62,4 +62,5 @@ class OutcomesRecord(Record):
     access: SetOutcomeAccess
     markets: list[OutcomeMarketRecord]
     orders: list[OutcomeOrderRecord]
+    clocks: list[tuple[Bytes20, Unsigned]]
     votes: list[tuple[Bytes20, SetOutcomeAccess]]

@@ -11,7 +11,7 @@ class UnknownOutcome(ActionFault, code="E379"):
 
 
 class OutcomeClosed(ActionFault, code="E380"):
-    """Trading on this feed has closed."""
+    """Trading on this feed has closed, or is halted because its markets may pay one half."""
 
     advice = "wait for the result, which pays out by itself"
 

@@ -5,15 +5,17 @@ import pytest
 from outcry.exchange.admission import are_exits
 from outcry.exchange.orders import switches
 from outcry.exchange.types.actions import CancelAfter, CloseAccount, Together, Transfer
-from outcry.exchange.types.block import EntryKind
+from outcry.exchange.types.block import BlockInput, EntryKind
 from outcry.exchange.types.faults import AccountBound, NotTogether
-from outcry.exchange.types.resolutions import Suspend
+from outcry.exchange.types.pauses import EPOCHS
+from outcry.exchange.types.resolutions import Move, Suspend
 from outcry.exchange.work.allowances import Allowances
 from outcry.features.feeds.types.actions import VoidFeeds
 from outcry.features.outcomes.rules.markets import OutcomeMarket
-from outcry.features.outcomes.types.actions import CancelOutcome, OpenOutcome
+from outcry.features.outcomes.types.actions import CancelOutcome, OpenIndexOutcome, OpenOutcome
+from outcry.features.outcomes.types.errors import OutcomeClosed, OutcomeRefused
 from tests.exchange.world import QUOTE, restored
-from tests.features.feeds.world import DOLLAR
+from tests.features.feeds.world import BTC, DOLLAR, RAIN
 from tests.features.outcomes.world import CENT, OutcomeWorld, buy, sell
 
 HOUR_MS = 3_600_000
@@ -94,3 +96,40 @@ def test_contracts_of_a_subaccount_outlast_its_closing_through_the_vault(world):
     world.decide(11)
     world.next_stage()
     assert world.account(alice).subaccounts[1].wallets[QUOTE].free == 10 * DOLLAR
+
+
+def empty_block(world, **fields):
+    world.carry_out(BlockInput(world.exchange.height + 1, world.exchange.time_ms, (), **fields))
+
+
+def test_the_clocks_of_a_third_close_a_market_while_block_time_is_held_back(world):
+    empty_block(world, clocks=((0, 2**62), (1, RAIN.closes_ms - 1), (9, 2**62)))
+    world.do(world.alice, buy(10, "yes", 60))
+    empty_block(world, clocks=((1, RAIN.closes_ms),))
+    world.exchange = restored(world.exchange)
+    assert world.refusals(world.bob, buy(10, "no", 40)) == [OutcomeClosed.code]
+
+
+def test_nobody_can_buy_cheap_halves_while_operators_vote_to_void(world):
+    assert world.vote(VoidFeeds([1]), [0]) == []
+    world.do(world.alice, buy(10, "yes", 95))
+    assert world.vote(VoidFeeds([1]), [1]) == []
+    assert world.refusals(world.bob, buy(10, "no", 5)) == [OutcomeClosed.code]
+
+
+def test_nobody_can_buy_cheap_halves_once_the_network_may_end_first(world):
+    world.do(world.alice, buy(10, "yes", 95))
+    assert world.vote(Move(b"m" * 32, b"w" * 20, "https://example.org", 0)) == []
+    assert world.refusals(world.bob, buy(10, "no", 5)) == [OutcomeClosed.code]
+
+
+def test_a_pause_of_epochs_does_not_repeat_a_missed_report(world):
+    world.decide(11)
+    empty_block(world, pauses=(EPOCHS,))
+    world.begin()
+    assert world.exchange.owed_reports().chances == 0
+
+
+def test_an_average_takes_no_threshold_that_every_price_is_above(world):
+    world.do(world.opener, OpenIndexOutcome(BTC, 50_000, 1, DOLLAR))
+    assert world.refusals(world.opener, OpenOutcome(2, 0, DOLLAR)) == [OutcomeRefused.code]
