@@ -11,7 +11,7 @@ NESTING_DEPTH_MAX = 64  # deeper: refused
 BRACKETS_MAX = 1_000_000  # more: refused, because counting them takes too long
 
 _OPENING = frozenset(b"[{")
-_STRING = re.compile(rb'"[^"\\]*(?:\\.[^"\\]*)*"', re.DOTALL)  # its brackets do not count
+_STRING = re.compile(rb'"[^"]*"?')  # its brackets do not count
 _OTHERS = bytes(set(range(256)) - set(b"[]{}"))
 
 
@@ -22,8 +22,10 @@ def is_shallow(body: bytes | bytearray) -> bool:
         return True
     if opened > BRACKETS_MAX:
         return False
+    # A pattern for escapes would backtrack, which takes far more time and memory.
+    unescaped = body.replace(b"\\\\", b"").replace(b'\\"', b"")
     depth = deepest = 0
-    for bracket in _STRING.sub(b"", body).translate(None, _OTHERS):
+    for bracket in _STRING.sub(b"", unescaped).translate(None, _OTHERS):
         depth = depth + 1 if bracket in _OPENING else max(depth - 1, 0)
         deepest = max(deepest, depth)
     return deepest <= NESTING_DEPTH_MAX

@@ -368,3 +368,10 @@ def test_a_contract_that_calls_itself_without_end_only_runs_out_of_gas(evm, odd_
 )
 def test_nesting_is_measured_outside_strings(body, shallow):
     assert is_shallow(body) is shallow
+
+
+@pytest.mark.parametrize("end", [b"", b"\\"])
+def test_a_string_without_an_end_is_skipped_and_not_read_again_from_each_quote(end):
+    unclosed = b'"' + b'\\"[' * 1_000 + end
+    assert is_shallow(unclosed)
+    assert not is_shallow(b"[" * 65 + unclosed)
