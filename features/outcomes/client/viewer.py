@@ -4,9 +4,11 @@ from collections.abc import Sequence
 
 from outcry.answers.parameters import ROWS_DEFAULT
 from outcry.client.amounts import Amount
+from outcry.client.faults import NodeMisbehaved
 from outcry.client.markets.words import side_of
 from outcry.client.namespace import Namespace
 from outcry.exchange.types.actions import Lifetime, Side
+from outcry.exchange.types.genesis import margin_token
 from outcry.features.outcomes.client.tickets import OutcomeTicket, protected_price
 from outcry.features.outcomes.client.values import answer_of, contracts_of, price_ticks
 from outcry.features.outcomes.types import queries
@@ -28,7 +30,13 @@ class OutcomesViewer(Namespace):
 
     async def terms(self) -> OutcomeTermsView:
         """Return the token, fees, bond and delay of all outcome markets, and who may use them."""
-        return await self._query(queries.TERMS)
+        terms, genesis = await self._query(queries.TERMS), self._client.genesis.exchange
+        number = margin_token(genesis)
+        token = None if number is None else genesis.tokens[number]
+        # An order names neither of these, so false ones would hide its cost.
+        if not token or (terms.token, terms.contract_units) != (token.symbol, 10**token.decimals):
+            raise NodeMisbehaved(self._client.endpoints[0], "terms that contradict the genesis")
+        return terms
 
     async def list(
         self,

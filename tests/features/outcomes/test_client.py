@@ -5,9 +5,11 @@ import re
 from pathlib import Path
 
 import pytest
+from msgspec.structs import replace
 
-from outcry.client import AmountOffGrid, OrderRejected, RefusedByNode, aio
+from outcry.client import AmountOffGrid, NodeMisbehaved, OrderRejected, RefusedByNode, aio
 from outcry.client.stream import Stream
+from outcry.client.transport.http import Nodes
 from outcry.features.feeds.service.views import feed_view
 from outcry.features.feeds.types.records import Feed
 from outcry.features.outcomes.client.tickets import NoOutcomeOffer
@@ -63,6 +65,20 @@ def test_the_manuals_order_without_a_price_stops_near_the_best_offer(outcry_node
     assert [one.price for one in maker.outcomes.trades(1)] == [62, 60]
     with pytest.raises(NoOutcomeOffer, match="nobody offers No"):
         maker.outcomes.buy(1, "no", 1)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("field", "lie"), [("contract_units", 100), ("token", "BTC")])
+def test_a_node_cannot_change_the_cost_on_a_ticket(maker, monkeypatch, field, lie):
+    honest = Nodes.get
+
+    async def get(*arguments, **query):
+        answer = await honest(*arguments, **query)
+        return replace(answer, **{field: lie}) if hasattr(answer, "contract_units") else answer
+
+    monkeypatch.setattr(Nodes, "get", get)
+    with pytest.raises(NodeMisbehaved, match="contradict the genesis"):
+        maker.outcomes.ticket(maker.outcomes.order(1, "buy", "yes", 1_000, "0.60"))
 
 
 @pytest.mark.long
