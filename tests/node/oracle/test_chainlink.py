@@ -67,6 +67,7 @@ def test_a_bad_answer_ends_only_its_own_price(chain, tmp_path, btc, answer, age_
         prices.poll()
     assert source.prices == {"BTC": 54_000}
     assert trouble in source.trouble
+    assert (source.trouble_with("BTC"), source.trouble_with("ETH")) == ("", source.trouble)
 
 
 def test_a_new_aggregator_brings_its_decimals_at_once(chain, tmp_path):

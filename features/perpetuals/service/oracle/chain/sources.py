@@ -40,6 +40,9 @@ class ChainSource(Source):
         price, until_ms = self.prices.get(asset), (self.chain.time_s + BLOCK_AGE_S_MAX) * 1_000
         return None if price is None else Quote(price, min(now_ms, until_ms))
 
+    def trouble_with(self, asset: str, /) -> str:
+        return self.troubles.get(asset, "")
+
     async def run(self) -> None:
         await (self.chain.run() if self is self.chain.sources[0] else super().run())
 
