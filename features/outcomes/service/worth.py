@@ -1,7 +1,7 @@
 """The value of an account's contracts, now and over time.
 
-At the first time of a period, on which its PnL depends, contracts count at their market's last
-trade. Later points follow only the account's own fills, which saves a query for each of them.
+At the first time of a period, on which its PnL depends, contracts count at their market's result
+or last trade. Later points follow only the account's own fills, which saves a query for each.
 """
 
 from collections import defaultdict
@@ -10,6 +10,7 @@ from functools import partial
 from typing import Final, NamedTuple, Self
 
 from outcry.exchange import Exchange
+from outcry.features.feeds.rules import Feeds
 from outcry.features.outcomes.rules import Outcomes
 from outcry.features.outcomes.rules.markets import OutcomeMarket, OutcomePosition
 from outcry.features.outcomes.service.tables import (
@@ -56,6 +57,12 @@ class PastContracts:
         self._now = {market.number: PricedContracts.of(market, own[market]) for market in own}
         self._address, self._height = address, exchange.height
         self._token, self._tick_units = collateral.token, collateral.tick_units
+        self._delay_ms = exchange.context.the(Feeds).timing.delay_ms
+        self._payouts_ms = {
+            market.number: exchange.time_ms if market.feed.has_ended else market.feed.next_ms
+            for market in own
+            if market.feed.value is not None
+        }
 
     def read(self, reading: Reading, times: Sequence[int]) -> PastHoldings:
         """See `PastReader`."""
@@ -78,8 +85,11 @@ class PastContracts:
         held = defaultdict(PricedContracts, self._now)
         for row in later:
             held[row.outcome] = held[row.outcome].plus(row, -row.sign)
+        results = dict(self._results_before(later, times[0]))
         for outcome, one in held.items():
-            if one.yes != one.no and (ticks := _traded_before(reading, outcome, times[0])):
+            if outcome in results:
+                held[outcome] = one._replace(yes_ticks=results[outcome])
+            elif one.yes != one.no and (ticks := _traded_before(reading, outcome, times[0])):
                 held[outcome] = one._replace(yes_ticks=ticks)
         total = sum(one.worth_ticks for one in held.values())
         for time_ms in times:
@@ -89,6 +99,19 @@ class PastContracts:
                 held[row.outcome] = self._after(held[row.outcome], row)
                 total += held[row.outcome].worth_ticks
             yield total
+
+    def _results_before(
+        self, rows: list[OutcomeEntryRow], time_ms: int
+    ) -> Iterator[tuple[int, int]]:
+        """The payout of Yes in markets that pay so soon after a time that they had a result."""
+        until_ms = time_ms + self._delay_ms
+        for outcome, payout_ms in self._payouts_ms.items():
+            if payout_ms < until_ms:
+                yield outcome, self._now[outcome].yes_ticks
+        for row in rows:
+            if row.kind == "result" and row.time_ms < until_ms:
+                is_yes = row.units == row.yes_size * CONTRACT_TICKS * self._tick_units
+                yield row.outcome, CONTRACT_TICKS if is_yes else 0
 
     def _after(self, held: PricedContracts, row: OutcomeEntryRow) -> PricedContracts:
         if row.kind in ("buy", "sell"):

@@ -9,7 +9,16 @@ from outcry.client.ledger.formats import FORMATS
 from outcry.features.outcomes.types.actions import OpenOutcome
 from outcry.storage import DAY_MS
 from tests.all_features.ledgers.owner_ledgers import ledger_of
-from tests.features.outcomes.local import add_feed, advance_to, decide, next_stage, send, trader_of
+from tests.features.outcomes.local import (
+    add_feed,
+    advance_to,
+    decide,
+    feeds_of,
+    next_stage,
+    report,
+    send,
+    trader_of,
+)
 from tests.features.outcomes.world import buy, sell
 
 pytestmark = pytest.mark.long
@@ -66,6 +75,20 @@ def test_a_days_profit_counts_from_the_last_trade_before_it(outcry_node, traders
         send(bob, buy(1, "no", 100 - price))
     assert [profit(alice, days) for days in (1, 2, 30)] == [2, 3, 3]
     assert changes(checked_ledger(outcry_node, alice))[-1] == ("unrealised", "3")
+
+
+@pytest.mark.parametrize(("value", "gain"), [(11, 4), (10, -6)])
+def test_a_result_is_no_profit_again_on_the_day_of_its_payout(outcry_node, traders, value, gain):
+    node, holders, feeds = outcry_node, traders[:2], feeds_of(outcry_node)
+    feeds.timing = feeds.timing._replace(delay_ms=DAY_MS)
+    report(node, 1, value)
+    noon_ms = (node.time_ms // DAY_MS + 1) * DAY_MS + DAY_MS // 2
+    advance_to(node, noon_ms)
+    assert [profit(one, 1) for one in holders] == [gain, -gain]
+    for later_ms, state in (DAY_MS * 3 // 4, "decided"), (DAY_MS * 5 // 4, "paid"):
+        advance_to(node, noon_ms + later_ms)
+        assert holders[0].outcomes.get(1).state == state
+        assert [profit(one, days) for days in (1, 2) for one in holders] == [0, 0, gain, -gain]
 
 
 @pytest.mark.parametrize(("value", "result"), [(11, "3"), (10, "-7"), (None, "-2")])
