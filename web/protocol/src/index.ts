@@ -32,7 +32,7 @@ export { eventsOf } from "./features.ts";
 export { type Genesis, readGenesis } from "./genesis.ts";
 export { digest } from "./hashing.ts";
 export { fillHorizon, historyNode } from "./history/archives.ts";
-export type { Market, PerpetualMarket, SpotMarket } from "./markets.ts";
+export { type Market, marginToken, type PerpetualMarket, type SpotMarket } from "./markets.ts";
 export { Network } from "./network.ts";
 export { meaningsOf } from "./numerals.ts";
 export { compareNodes, type Opinion } from "./opinion.ts";

@@ -125,10 +125,15 @@ function firstLaterId(genesis: Genesis): number {
   return genesis.exchange.markets.length + perpetuals;
 }
 
+/** The dollar token of the genesis, in which positions, loans and outcomes are settled. */
+export function marginToken(tokens: readonly Token[]): Token | undefined {
+  const founding = tokens.filter(({ isFounding }) => isFounding);
+  return DOLLARS.flatMap((dollar) => founding.filter(({ symbol }) => symbol === dollar))[0];
+}
+
 /** All that the protocol opens in this network, in the order of their ids. */
 function perpetualsOf(genesis: Genesis) {
-  const tokens = tokensOf(genesis);
-  const quote = DOLLARS.flatMap((symbol) => tokens.filter((token) => token.symbol === symbol))[0];
+  const quote = marginToken(tokensOf(genesis));
   if (!quote) return [];
   const { markets, chain_id } = genesis.exchange;
   return [...EVERYWHERE, ...(DEVELOPMENT_CHAINS.includes(chain_id) ? DEVELOPMENT : [])]

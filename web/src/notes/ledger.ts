@@ -1,12 +1,10 @@
 // The ledger's entries for a private history, as in features/notes/client/ledger.py.
 
-import type { LedgerEntry } from "@outcry/protocol";
+import { type LedgerEntry, marginToken } from "@outcry/protocol";
 import type { Amount, Holdings, Movement } from "@outcry/protocol/notes";
 import { entryOf, type Money, signed } from "../portfolio/entries.ts";
 import type { LedgerPart } from "../portfolio/private.ts";
 import { LENDERS_SHARES, TOKENS } from "./wording.ts";
-
-const DOLLARS = ["USD", "USDC", "USDT", "DAI"]; // the first that a network has is lent
 
 type Meaning = [type: string, category: LedgerEntry["category"]];
 const RECEIVED: Meaning = ["private payment received", "payment"];
@@ -89,6 +87,5 @@ function moneyOf({ token, units }: Amount): Money {
   const known = TOKENS[token];
   if (known) return [signed(units, known.decimals), known.symbol];
   if (token !== LENDERS_SHARES) return [String(units), `FUND${token}`];
-  const [lent] = DOLLARS.flatMap((dollar) => TOKENS.filter(({ symbol }) => symbol === dollar));
-  return [signed(units, lent?.decimals ?? 0), "SHARES"];
+  return [signed(units, marginToken(TOKENS)?.decimals ?? 0), "SHARES"];
 }

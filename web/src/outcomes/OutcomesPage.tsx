@@ -1,12 +1,11 @@
 // The list of outcome markets, and the account's part in them. #/outcomes/7 shows one market.
 
-import { isRefused, nullIfAbsent, type OutcomeView, queries } from "@outcry/protocol";
+import { isRefused, marginToken, nullIfAbsent, type OutcomeView, queries } from "@outcry/protocol";
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { address, onAccount } from "../account/session.ts";
-import { api } from "../app/connection.ts";
+import { api, network } from "../app/connection.ts";
 import { place } from "../app/place.ts";
-import { tokenOf } from "../app/tokens.ts";
 import { Requirement } from "../claims/Claims.tsx";
 import { Choice } from "../ui/Choice.tsx";
 import { moment } from "../ui/format.ts";
@@ -56,9 +55,11 @@ export function OutcomesPage() {
 }
 
 /** Null if the network lacks the feature, or the node its routes. */
+/** An order names neither the token nor its units, so these come from the genesis. */
 function readTerms(): Promise<Terms | null> {
+  const token = marginToken(network.tokens);
   return queries.outcomes.terms(api).then(
-    (view) => ({ ...view, token: tokenOf(view.token) }),
+    (view) => (token ? { ...view, token, contract_units: 10 ** token.decimals } : null),
     (error) => (isRefused(error, NO_OUTCOMES) ? null : nullIfAbsent(error)),
   );
 }
