@@ -62,7 +62,8 @@ def _view(exchange: Exchange, found: Perpetual) -> responses.PerpetualView:
         collateral = responses.CollateralView(token, symbol, lot_units, haircut_ppm, found.posted)
     limits = None
     if found.limits is not None:
-        limits = responses.RiskLimitsView(found.limits.threshold, PPM // GAP_PPM, found.limits.cap)
+        leverage = min(PPM // GAP_PPM, terms.leverage_max)
+        limits = responses.RiskLimitsView(found.limits.threshold, leverage, found.limits.cap)
     return responses.PerpetualView(
         id=found.market,
         symbol=market.symbol,
