@@ -120,6 +120,10 @@ def read_feeds(path: Path) -> list[FeedTerms]:
             field = str(error).split()[0].rstrip(":")
             line = Mismatch(("feeds", place, field), "").at(text)
             raise FeedFileInvalid(f"{path}: {line}{error}") from None
+        if (first := feeds.index(feeds[-1])) < place:
+            raise FeedFileInvalid(
+                f"{path}: feeds {first + 1} and {place + 1} are equal; remove one"
+            )
     return feeds
 
 

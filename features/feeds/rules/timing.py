@@ -13,7 +13,7 @@ EXTENSION_MS_MAX: Final = DAY_MS  # a longer one is refused with E196
 EXTENSIONS_ITEMS_MAX: Final = 24  # a feed that has no result after as many is void
 KEPT_MS: Final = 7 * DAY_MS  # for which an ended feed stays in the state, and has proofs
 
-_LATIN: Final = re.compile(r"[ -~\xa1-\u024f]*")
+_NOT_LATIN: Final = re.compile(r"[^ -~\xa1-\u024f\u2010-\u201e€]")  # dashes and quotes are allowed
 
 
 class FeedTiming(NamedTuple):
@@ -41,8 +41,8 @@ def timing_of(genesis: ExchangeGenesis) -> FeedTiming:
 def check_terms(terms: FeedTerms, timing: FeedTiming, now_ms: int) -> None:
     """Check what the schema of a feed's terms cannot express. Errors: `MotionRefused`."""
     names, least_s = [name for name, _ in terms.arguments], timing.reporting_ms // 1_000
-    if not _LATIN.fullmatch(_texts(terms)):
-        raise MotionRefused("a feed has a character that is not allowed; use Latin letters")
+    if found := _NOT_LATIN.search(_texts(terms)):
+        raise MotionRefused(f"a feed has the character U+{ord(found[0]):04X}; use Latin letters")
     if names != sorted(set(names)):
         raise MotionRefused("a feed's arguments are out of order; give each once, sorted by name")
     if any("://" in value for _, value in terms.arguments):

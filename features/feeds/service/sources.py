@@ -3,6 +3,7 @@
 import logging
 import re
 import time
+from codecs import BOM_UTF8
 from collections import Counter
 from collections.abc import Sequence
 from http import HTTPStatus
@@ -134,7 +135,7 @@ class FeedSource:
         if len(body) > ANSWER_BYTES_MAX:
             raise Unusable(f"its answer is larger than {ANSWER_BYTES_MAX} bytes")
         try:
-            return _JSON.decode(body)
+            return _JSON.decode(body.removeprefix(BOM_UTF8))
         except UNDECODABLE:
             raise Unusable("its answer is not readable as JSON") from None
 

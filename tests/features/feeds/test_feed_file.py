@@ -81,3 +81,8 @@ def test_a_mistake_is_named(read, old, new, cause):
 def test_a_match_is_counted_only_after_users_can_no_longer_edit_its_result(read):
     [terms] = read(SAMPLE.replace('"weather"', '"sports"'))
     assert terms.deadline_ms > AT_MS + 6 * 24 * HOUR_MS
+
+
+def test_a_feed_that_was_copied_and_not_changed_is_refused(read):
+    with pytest.raises(FeedFileInvalid, match="1 and 2 are equal"):
+        read(SAMPLE * 2)

@@ -72,7 +72,7 @@ def test_reports_count_by_power(terms, values, expected, dutiful):
     ],
 )
 def test_unsound_terms_are_refused(changes):
-    check_terms(replace(REAL, title="Köln in °C"), REAL_TIMING, 0)
+    check_terms(replace(REAL, title="Köln\u2019s noon \u2013 in °C"), REAL_TIMING, 0)
     with pytest.raises(MotionRefused):
         check_terms(replace(REAL, **changes), REAL_TIMING, 0)
 

@@ -45,8 +45,8 @@ def configured(chain_id=1, **feeds):
     return sources_of(msgspec.convert(table, Config), chain_id)
 
 
-async def test_a_packed_answer_keeps_all_its_digits(server):
-    packed = gzip.compress(b'{"level": 0.24999999999999999999}')
+async def test_a_packed_answer_with_a_byte_order_mark_keeps_all_its_digits(server):
+    packed = gzip.compress(b'\xef\xbb\xbf{"level": 0.24999999999999999999}')
     assert (await read(server, Raw(body=packed, headers=GZIP))).value == 2
 
 
