@@ -19,6 +19,8 @@ from outcry.features.outcomes.cli.tickets import (
 )
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from outcry.client import Trader, Viewer
     from outcry.features.outcomes.types.responses import (
         OutcomeBookView,
@@ -45,10 +47,13 @@ def list_markets(
     limit: LimitOption = 50,
 ) -> None:
     """List outcome markets, newest first, with the prices at which you can buy Yes and No."""
-    markets = ask(
-        options.node,
-        lambda viewer: viewer.outcomes.list(state=state, feed=feed, before=before, limit=limit),
-    )
+
+    async def work(viewer: "Viewer") -> "Sequence[OutcomeView]":
+        if found := await viewer.outcomes.list(state=state, feed=feed, before=before, limit=limit):
+            await _note_access(viewer)
+        return found
+
+    markets = ask(options.node, work)
     rows: Rows = [
         [
             one.outcome,
@@ -69,6 +74,7 @@ def show(options: QueryOptions, market: OutcomeArgument) -> None:
 
     async def work(viewer: "Viewer") -> "tuple[OutcomeView, OutcomeBookView | None]":
         found = await viewer.outcomes.get(market)
+        await _note_access(viewer)
         return found, await viewer.outcomes.book(market) if found.state == "open" else None
 
     found, book = ask(options.node, work)
@@ -128,6 +134,14 @@ def history(options: TraderOptions, before: BeforeOption = None, limit: LimitOpt
 
     entries, rows = as_trader(options, work)
     _print(options, "entries", entries, "number> time market> kind yes> no> amount> fee>", rows)
+
+
+async def _note_access(viewer: "Viewer") -> None:
+    terms = await viewer.outcomes.terms()
+    if not terms.is_on:
+        typer.echo("note: outcome markets are switched off, so you can only sell", err=True)
+    elif terms.requirement is not None:
+        typer.echo("note: buying needs a credential; see docs/trading/credentials.md", err=True)
 
 
 def _print(options: QueryOptions, name: str, found: object, columns: str, rows: Rows) -> None:

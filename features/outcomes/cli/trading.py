@@ -105,6 +105,8 @@ def _place(
         count = await _free(trader, market, answer) if side == "sell" and is_all(size) else size
         order = await outcomes.order(market, side, answer, count, price, lifetime=chosen)
         ticket = await outcomes.ticket(order)
+        if side == "sell" and options.dry_run:  # otherwise the exchange checks it
+            await _free(trader, market, answer, order.size)
         result = {"ticket": _ticket_fields(trader, ticket)}
         if not options.approve(_ticket_lines(ticket, result["ticket"])):
             return result
@@ -124,16 +126,16 @@ def _place(
             typer.echo("\n".join(_order_lines(result["ticket"], result["order"])))
 
 
-async def _free(trader: "Trader", market: int, answer: str) -> int:
-    """The contracts that the account has not offered yet. Errors: `ContractsShort` for none."""
+async def _free(trader: "Trader", market: int, answer: str, needed: int = 1) -> int:
+    """The contracts that the account has not offered yet. Errors: `ContractsShort`."""
     from outcry.features.outcomes.types.errors import ContractsShort
 
     for one in (await trader.outcomes.account()).positions:
         free = one.yes - one.yes_offered if answer == "yes" else one.no - one.no_offered
-        if one.market.outcome == market and free:
+        if one.market.outcome == market and free >= needed:
             return free
     raise ContractsShort(
-        f"you have no free contracts on {answer.title()} there; see outcry outcome positions"
+        f"you have too few free contracts on {answer.title()} there; see outcry outcome positions"
     )
 
 

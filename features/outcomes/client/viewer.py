@@ -13,7 +13,7 @@ from outcry.features.outcomes.client.tickets import OutcomeTicket, protected_pri
 from outcry.features.outcomes.client.values import answer_of, contracts_of, price_ticks
 from outcry.features.outcomes.types import queries
 from outcry.features.outcomes.types.actions import PlaceOutcome
-from outcry.features.outcomes.types.errors import OutcomeClosed
+from outcry.features.outcomes.types.errors import OutcomeClosed, OutcomesOff
 from outcry.features.outcomes.types.responses import (
     OutcomeAccountView,
     OutcomeBookView,
@@ -101,9 +101,12 @@ class OutcomesViewer(Namespace):
     async def ticket(self, order: PlaceOutcome) -> OutcomeTicket:
         """Return an order's `market`, its cost as `units` and `fee_units`, and its `payout_units`.
 
-        Errors: `OutcomeClosed`.
+        Errors: `OutcomeClosed`; for a purchase, also `OutcomesOff`.
         """
-        return OutcomeTicket(order, await self._open_market(order.outcome), await self.terms())
+        market, terms = await self._open_market(order.outcome), await self.terms()
+        if order.side is Side.BUY and not terms.is_on:
+            raise OutcomesOff(f"outcome markets are switched off; {OutcomesOff.advice}")
+        return OutcomeTicket(order, market, terms)
 
     async def _open_market(self, outcome: int) -> OutcomeView:
         market = await self.get(outcome)

@@ -23,7 +23,7 @@ class OutcomeHoldings(HoldingSource):
         for market, position in outcomes.collateral.positions.get(account, {}).items():
             units = PricedContracts.of(market, position).worth_ticks * tick_units
             is_open = is_trading(market.feed, exchange.time_ms)
-            locked = "until you sell, or the market pays out" if is_open else "awaits the payout"
+            locked = "can be sold, or awaits the payout" if is_open else "awaits the payout"
             item = f"outcome {market.number}"
             yield Holding("outcome", item, token, units, locked, _payout_ms(exchange, market))
         for order in outcomes.trading.books.by_account.get(account, {}).values():

@@ -59,7 +59,7 @@ def test_a_market_pays_what_its_ticket_says_at_that_time(outcry_node, bob):
 def test_a_result_names_redeemed_pairs_and_cancelled_orders(alice, bob):
     bob("outcome buy 1 yes 4")
     assert bob("outcome sell 1 yes all 0.70 --json")["order"]["remaining"] == 4
-    assert "no free contracts" in bob("outcome sell 1 yes all", code=1)
+    assert "too few free contracts" in bob("outcome sell 1 yes all", code=1)
     bought = alice("outcome buy 1 yes 5 0.70 --lifetime ioc")
     assert re.search("4 of 5.*no more within.*redeemed for 4 USD.*order 1 was cancel", bought, re.S)
 
@@ -114,7 +114,9 @@ def test_operators_require_a_credential(outcry_node, outcry, alice):  # noqa: F8
     operator("vote outcomes on --require age=18")
     assert "18" in alice("outcome buy 1 no 1 0.1", code=1)
     operator("vote outcomes off")
-    assert "E382" in alice("outcome buy 1 no 1 0.1", code=1)
+    assert "E382" in alice("outcome buy 1 no 1 0.1 --dry-run", code=1)
+    assert "E383" in alice("outcome sell 1 no 1 0.1 --dry-run", code=1)
+    assert "switched off" in alice("outcome list")
 
 
 @pytest.mark.long
