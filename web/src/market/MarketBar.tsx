@@ -131,8 +131,7 @@ function Countdown({ untilMs }: { untilMs: number }) {
 
 function PriceState() {
   const view = perpetual.value;
-  if (!view) return null;
-  if (view.state === "good") return view.is_slow ? <p>{t("market.slow")}</p> : null;
+  if (!view || view.state === "good") return null;
   const key = `market.state.${view.state}`;
   return (
     <p>
