@@ -25,7 +25,8 @@ async def resolve(
     validators = await viewer.validators()
     for node in cluster.state.nodes:
         secret = (await trio.to_thread.run_sync(operator_wallet, cluster, node.name)).evm.secret
-        wallet = Wallet(secret, digest("outcry/devnet-voter/1", viewer.genesis.network_id(), secret))
+        trading = digest("outcry/devnet-voter/1", viewer.genesis.network_id(), secret)
+        wallet = Wallet(secret, trading)
         if validators.find(wallet.address.lower()):
             async with Trader.connect(running_nodes(cluster), wallet) as operator:
                 if sent := await operator.validators.authorize_staking():

@@ -165,9 +165,9 @@ class OutcomeTrading:
             context.the(Fees).collect(collateral.token, fee)
         names = source, account.address, order.market.number, order.number
         terms = order.side, order.answer, price, size, units, fee, cost
-        is_taker = order.number == trade.taker
+        fields = *names, *terms, order.number == trade.taker
         context.engine.meter.add(ORDER_WORK)
-        context.engine.emit(OutcomeFilled(*names, *terms, is_taker))
+        context.engine.emit(OutcomeFilled(*fields))
 
     def _close(self, order: OutcomeOrder, reason: str, source: bytes) -> None:
         account, market = order.account, order.market
