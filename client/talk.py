@@ -8,6 +8,7 @@ import re
 import time
 from collections.abc import AsyncIterator, Sequence
 from dataclasses import dataclass, field
+from functools import cache
 from typing import TYPE_CHECKING
 from urllib.parse import quote
 
@@ -90,9 +91,14 @@ class AllSaid(msgspec.Struct, frozen=True):
 def room_name(text: str) -> str:
     """Return a room's canonical name, such as `#pit`, `listing-7` or a market symbol."""
     numbered = re.fullmatch("([a-z]+)-[0-9]+", text)
-    if numbered and numbered[1] in features.room_prefixes():
+    if numbered and numbered[1] in _room_prefixes():
         return text
     return text.lower() if text.startswith("#") else market_symbol(text)
+
+
+@cache
+def _room_prefixes() -> set[str]:
+    return {module.ROOM_PREFIX for module in features.submodules("types", "discussions")}
 
 
 def room_path(room: str) -> str:

@@ -13,7 +13,7 @@ client   its namespace in the SDK: `LoansViewer` and `LoansTrader` for `loans`
 cli      its `COMMANDS`
 
 `REQUIRES` in a feature's `__init__.py` names the features that its types and rules import. These
-dependencies have no cycle. `ROOM_PREFIX` there is "listing" if it has chat rooms like `listing-7`.
+dependencies have no cycle.
 
 Each layer loads only its own part. Proven states also run without any node, so `states` has further
 parts, which the core does not load. docs/architecture.md walks through adding a feature.
@@ -72,12 +72,6 @@ def class_name(feature: str) -> str:
 def declared(part: Part, name: str) -> list[Any]:
     """The items of the lists called `name` in this part of all features."""
     return [item for feature in NAMES for item in getattr(load(feature, part), name, ())]
-
-
-def room_prefixes() -> set[str]:
-    """The `ROOM_PREFIX` of each feature that has numbered chat rooms. It imports no part."""
-    packages = (import_module(f"{__name__}.{feature}") for feature in NAMES)
-    return {package.ROOM_PREFIX for package in packages if hasattr(package, "ROOM_PREFIX")}
 
 
 def submodules(part: Part, name: str) -> Iterator[ModuleType]:

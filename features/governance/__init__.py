@@ -1,3 +1,1 @@
 """Proposals that change the parameters of a network (docs/operations/governance.md)."""
-
-ROOM_PREFIX = "proposal"

@@ -14,11 +14,12 @@ from outcry.exchange.governance.resolutions import Resolutions
 from outcry.features.governance.rules import Governance, ParameterProposal
 from outcry.features.governance.types import queries
 from outcry.features.governance.types.actions import AcceptProposal, CancelProposal
+from outcry.features.governance.types.discussions import ROOM_PREFIX
 from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import hexed
 from outcry.node.service import Service
 
-_ROOM: Final = re.compile("proposal-([1-9][0-9]{0,18})")
+_ROOM: Final = re.compile(f"{ROOM_PREFIX}-([1-9][0-9]{{0,18}})")
 
 
 class GovernanceService(Service):
@@ -62,7 +63,7 @@ def _proposal_view(
         number=proposal.number,
         proposer=hexed(proposal.proposer),
         text=proposal.text,
-        room=f"proposal-{proposal.number}",
+        room=f"{ROOM_PREFIX}-{proposal.number}",
         changes=[
             queries.ParameterChangeView(_parameter_view(declared[one.name, one.subject]), one.value)
             for one in proposal.changes

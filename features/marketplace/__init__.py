@@ -1,4 +1,3 @@
 """The marketplace: listings of goods and services, purchases in escrow, disputes and reviews."""
 
 REQUIRES = ("amm", "credentials", "leases", "names", "pricing", "staking")
-ROOM_PREFIX = "listing"

@@ -1,4 +1,3 @@
 """Fully collateralised markets on the outcomes of feeds (docs/feeds/outcomes.md)."""
 
 REQUIRES = ("credentials", "feeds", "perpetuals", "pricing", "staking")
-ROOM_PREFIX = "outcome"

@@ -6,12 +6,14 @@ No other room can have such a name: markets are in upper case, and communities b
 import re
 from typing import Final
 
-_ROOM: Final = re.compile("listing-(0|[1-9][0-9]*)")
+ROOM_PREFIX: Final = "listing"
+
+_ROOM: Final = re.compile(f"{ROOM_PREFIX}-(0|[1-9][0-9]*)")
 
 
 def discussion_room(number: int) -> str:
     """The chat room in which anybody can ask about a listing."""
-    return f"listing-{number}"
+    return f"{ROOM_PREFIX}-{number}"
 
 
 def discussed_listing(room: str) -> int | None:

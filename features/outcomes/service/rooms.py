@@ -8,8 +8,8 @@ import re
 from typing import Final
 
 from outcry.chat.discussions import DiscussionState
-from outcry.features.outcomes import ROOM_PREFIX
 from outcry.features.outcomes.rules import Outcomes
+from outcry.features.outcomes.types.discussions import ROOM_PREFIX
 from outcry.node.service import Service
 
 _ROOM: Final = re.compile(f"{ROOM_PREFIX}-([1-9][0-9]{{0,18}})")
