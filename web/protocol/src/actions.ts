@@ -14,7 +14,7 @@ export type Lifetime = keyof typeof LIFETIMES;
 export type SelfTrade = keyof typeof SELF_TRADES;
 type Amount = Units | bigint;
 
-export const SIDES = { buy: 1, sell: 2 } as const;
+const SIDES = { buy: 1, sell: 2 } as const;
 const LIFETIMES = { gtc: 1, ioc: 2, fok: 3, post_only: 4 } as const;
 const SELF_TRADES = { resting: 1, incoming: 2, both: 3, incoming_owner: 4 } as const;
 const TRIGGERS = { rises: 1, falls: 2 } as const;

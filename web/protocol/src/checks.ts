@@ -1,7 +1,7 @@
 // What is looked at before actions are signed. No node can read a sealed envelope, so none can
 // refuse a wrong one in time: it would be void, and cost a bond.
 
-import { type Action, SIDES } from "./actions.ts";
+import type { Action } from "./actions.ts";
 import { STEPS_MAX, UNITS_MAX } from "./amounts.ts";
 import { hex, type Signed } from "./codec.ts";
 import type { Network } from "./network.ts";
@@ -17,6 +17,7 @@ export const CONTRACT_TICKS = 100; // the full payout of a contract on an outcom
 export const ORDER_CONTRACTS_MAX = 1_000_000;
 export const INDEX_TICKS_MAX = 2 ** 31 - 1;
 const FEED_TIME_MS_MAX = 2 ** 47;
+const SELL = 2; // as an action encodes that side
 const REWARD_DAYS_MAX = 90;
 const POOL_FEES_PPM: readonly unknown[] = [100, 500, 3_000, 10_000];
 /** Actions that hold an order, or trade: nobody is to read them before their place is fixed. */
@@ -58,7 +59,7 @@ function trades(action: Action): boolean {
 
 /** Whether it only makes a position smaller: now, or at a trigger. */
 function isWayOut([kind, first, side]: Action, network: Network): boolean {
-  if (kind === KIND.placeOutcome) return side === SIDES.sell;
+  if (kind === KIND.placeOutcome) return side === SELL;
   if (kind === KIND.conditional || kind === KIND.leveraged) {
     return isWayOut(first as Action, network);
   }
