@@ -13,7 +13,7 @@ from outcry.exchange.protocol import NEWEST
 from outcry.exchange.work.allowance import Allowance
 from outcry.features.feeds.rules import Feeds, counting
 from outcry.features.feeds.rules.averages import Average
-from outcry.features.outcomes.rules import Outcomes, feature
+from outcry.features.outcomes.rules import Outcomes, halts
 from outcry.features.outcomes.rules.lifecycle import OutcomeMarkets
 from outcry.features.outcomes.rules.markets import OutcomeMarket
 from tests.all_features.history import run_history
@@ -56,7 +56,7 @@ def test_histories_reach_every_state_and_no_check_fails():
 
 
 def never_closes():
-    return patch.object(feature, "is_trading", lambda feed, _: not feed.has_ended)
+    return patch.object(halts, "is_trading", lambda feed, _: not feed.has_ended)
 
 
 MISTAKES = {  # by their findings

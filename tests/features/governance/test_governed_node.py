@@ -52,7 +52,7 @@ def test_operators_propose_discuss_withdraw_and_cancel(node, run):
     assert "from 0.01% to 1%" in run("vote propose taker_fee:xom-usd=2 --text More", 1)
     assert "E984" in run("vote propose sofas=9 --text More", 1)
     assert "as in taker_fee:" in run("vote propose taker_fee=1% --text More", 1)
-    assert "from 4 to 32, in steps of 1" in run("vote propose seats=many --text More", 1)
+    assert "from 4 to 64, in steps of 1" in run("vote propose seats=many --text More", 1)
     run("vote propose seats --text More", 2)
     assert "proposal 1: open for votes" in run("vote propose seats=9 --text Fewer")
     with Trader.connect(node.url, wallet := node.wallet(USD=10)) as trader:

@@ -116,7 +116,7 @@ def test_operators_require_a_credential(outcry_node, outcry, alice):  # noqa: F8
     operator("vote outcomes off")
     assert "E382" in alice("outcome buy 1 no 1 0.1 --dry-run", code=1)
     assert "E383" in alice("outcome sell 1 no 1 0.1 --dry-run", code=1)
-    assert "switched off" in alice("outcome list")
+    assert "switched off" in outcry("outcome", "list", "--node", outcry_node.url).err
 
 
 @pytest.mark.long
