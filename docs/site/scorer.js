@@ -6,5 +6,5 @@ var Scorer = {
   term: 5,
   partialTerm: 2,
   score: ([page, , , , score]) =>
-    score + (/^docs\/(trading|operations|programming|troubleshooting|fairness)/.test(page) ? 2 : 0),
+    score + (/^docs\/(trading|feeds|operations|programming|troubleshooting|fairness)/.test(page) ? 2 : 0),
 };
