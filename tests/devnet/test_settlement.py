@@ -22,14 +22,23 @@ async def get(cluster, name, path):
         return (await http.get(f"{cluster.node(name).api}{path}")).json()
 
 
-async def wait_settled(cluster, name):
-    """Wait until the vault has every rollup block that a node has cut so far; the last number."""
+async def wait_cut(cluster, name, least):
+    """Wait until a node has cut the rollup block `least`; the number of its newest one."""
     with trio.fail_after(PATIENCE_S):
-        while not (found := (await get(cluster, name, "/v1/rollups?limit=1"))["rollups"]):
-            await trio.sleep(0.2)  # the first one comes with the second epoch
-        while (await get(cluster, name, "/v1/status"))["rollup"] < found[0]["number"]:
+        while True:
+            found = (await get(cluster, name, "/v1/rollups?limit=1"))["rollups"]
+            if found and found[0]["number"] >= least:
+                return found[0]["number"]
             await trio.sleep(0.2)
-    return found[0]["number"]
+
+
+async def wait_settled(cluster, name, least=1):
+    """As `wait_cut`, and then until the vault has that newest one."""
+    newest = await wait_cut(cluster, name, least)
+    with trio.fail_after(PATIENCE_S):
+        while (await get(cluster, name, "/v1/status"))["rollup"] < newest:
+            await trio.sleep(0.2)
+    return newest
 
 
 async def come_and_go(cluster, through):
@@ -51,17 +60,15 @@ async def test_rollups_of_many_epochs_are_settled_when_the_chain_is_back(outcry_
     evm.suspend()
     try:
         await rotate_keys(cluster, "v2")
-        began = (await get(cluster, "v0", "/v1/status"))["epoch"]
-        with trio.fail_after(PATIENCE_S):
-            while (await get(cluster, "v0", "/v1/status"))["epoch"] < began + 3:
-                await trio.sleep(0.5)
+        rotated = await wait_cut(cluster, "v0", before)
+        # Each epoch begins with a rollup block, which the set of the epoch before signs.
+        unsettled = await wait_cut(cluster, "v0", rotated + 3)
         for node in cluster.state.nodes:
             await trio.to_thread.run_sync(cluster.kill, node.name)
     finally:
         evm.resume()
     await trio.to_thread.run_sync(cluster.start_nodes)
-    after = await wait_settled(cluster, "v1")
-    assert after >= before + 3, "each epoch has one, and the set of the one before signed it"
+    await wait_settled(cluster, "v1", unsettled)
     await come_and_go(cluster, "v2")
 
 
