@@ -34,6 +34,7 @@ def result(feed):
     [
         (RAIN, [-200, -201, 10**15, SILENT], -200, "ab"),
         (RAIN, [5, 9, 9, 9], 9, "bcd"),
+        (RAIN, [5, 9, 9, SILENT], 9, ""),
         (RAIN, [5, 9, SILENT, 9], 5, ""),
         (RAIN, [SILENT, 999, SILENT, SILENT], "no quorum", ""),
         (RAIN, [5, SILENT, 5, SILENT], "no quorum", "ac"),

@@ -114,6 +114,7 @@ def test_operators_require_a_credential(outcry_node, outcry, alice):  # noqa: F8
     operator("vote outcomes on --require age=18")
     assert "18" in alice("outcome buy 1 no 1 0.1", code=1)
     operator("vote outcomes off")
+    assert "E382" in alice("outcome buy 1 no 1 0.1", code=1)
     assert "E382" in alice("outcome buy 1 no 1 0.1 --dry-run", code=1)
     assert "E383" in alice("outcome sell 1 no 1 0.1 --dry-run", code=1)
     assert "switched off" in outcry("outcome", "list", "--node", outcry_node.url).err
