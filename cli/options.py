@@ -266,6 +266,7 @@ LightOption = Annotated[
 FollowOption = Annotated[
     bool, typer.Option("--follow", help="Keep printing updates until you press Ctrl-C.")
 ]
+DryRunOption = Annotated[bool, typer.Option("--dry-run", help="Show it, and send nothing.")]
 YesOption = Annotated[bool, typer.Option("--yes", help="Do not ask for confirmation.")]
 JsonOption = Annotated[bool, typer.Option("--json", help="Print JSON instead of text.")]
 WaitOption = Annotated[

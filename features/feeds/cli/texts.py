@@ -14,7 +14,6 @@ if TYPE_CHECKING:
     from outcry.features.feeds.types.records import FeedTerms
     from outcry.features.feeds.types.responses import FeedView
 
-DryRunOption = Annotated[bool, typer.Option("--dry-run", help="Show it, and send nothing.")]
 BeforeOption = Annotated[
     int | None, typer.Option("--before", min=1, help="Show only rows with a lower number.")
 ]

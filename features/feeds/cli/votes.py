@@ -7,9 +7,9 @@ import typer
 
 from outcry.cli.connect import ask
 from outcry.cli.option_groups import App, OwnerOptions
-from outcry.cli.options import YesOption
+from outcry.cli.options import DryRunOption, YesOption
 from outcry.cli.output import print_json
-from outcry.features.feeds.cli.texts import DryRunOption, feed_lines, is_approved, terms_lines
+from outcry.features.feeds.cli.texts import feed_lines, is_approved, terms_lines
 
 if TYPE_CHECKING:
     from outcry.client import Trader, Viewer

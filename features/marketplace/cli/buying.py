@@ -10,10 +10,11 @@ from typer import Option
 from outcry.cli.account_names import address_of
 from outcry.cli.connect import as_trader, sending_may_end
 from outcry.cli.option_groups import App
+from outcry.cli.options import DryRunOption
 from outcry.cli.output import confirm, progress
 from outcry.features.amm.cli.previews import quote_fields, quote_lines
 from outcry.features.marketplace.cli import texts
-from outcry.features.marketplace.cli.options import AskingOptions, DryRunOption, ListingArgument
+from outcry.features.marketplace.cli.options import AskingOptions, ListingArgument
 from outcry.features.marketplace.cli.purchases import next_lines
 from outcry.features.marketplace.cli.talking import open_room
 from outcry.features.marketplace.cli.texts import print_lines, print_result, row

@@ -8,8 +8,9 @@ import typer
 from typer import Option
 
 from outcry.cli.account_names import receiver_of
+from outcry.cli.options import DryRunOption
 from outcry.features.credentials.cli.options import RequireOption, requirement_of
-from outcry.features.marketplace.cli.options import AskingOptions, DryRunOption
+from outcry.features.marketplace.cli.options import AskingOptions
 from outcry.features.marketplace.types.terms import Category, ListingKind
 from outcry.primitives.text.wording import quoted
 

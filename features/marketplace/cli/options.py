@@ -22,7 +22,6 @@ PageOption = Annotated[
 BeforeOption = Annotated[
     int | None, typer.Option("--before", help="Only purchases with a lower number.")
 ]
-DryRunOption = Annotated[bool, typer.Option("--dry-run", help="Show it, and send nothing.")]
 
 
 @dataclass(frozen=True)

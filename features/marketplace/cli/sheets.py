@@ -11,6 +11,7 @@ import typer
 
 from outcry.cli.connect import as_trader
 from outcry.cli.option_groups import App, OwnerOptions
+from outcry.cli.options import DryRunOption
 from outcry.cli.output import (
     check_target,
     counted,
@@ -21,7 +22,7 @@ from outcry.cli.output import (
     say,
 )
 from outcry.features.marketplace.cli.listing import agree_to_terms
-from outcry.features.marketplace.cli.options import AskingOptions, DryRunOption
+from outcry.features.marketplace.cli.options import AskingOptions
 from outcry.features.marketplace.cli.texts import print_lines, print_result, row
 
 if TYPE_CHECKING:

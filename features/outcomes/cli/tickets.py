@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Annotated, Final
 import typer
 
 from outcry.cli.option_groups import SendOptions
-from outcry.cli.options import YesOption
+from outcry.cli.options import DryRunOption, YesOption
 from outcry.cli.output import instant
-from outcry.features.feeds.cli.texts import DryRunOption, is_approved
+from outcry.features.feeds.cli.texts import is_approved
 
 if TYPE_CHECKING:
     from outcry.client import Viewer
