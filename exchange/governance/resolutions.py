@@ -205,7 +205,7 @@ class Resolutions(StakedFeature):
     def support_for(self, motion: Motion) -> Support:
         """The operators who are for a motion. Their part of the power is rounded down."""
         inbox = self.context.the(Inbox)
-        powers = dict(zip(inbox.holders, inbox.powers, strict=True))
+        powers = inbox.powers_by_operator()
         operators = tuple(key[0] for key, vote in self._votes.items() if vote == motion)
         power = sum(powers.get(operator, 0) for operator in operators)
         return Support(motion, operators, PPM * power // sum(inbox.powers))

@@ -106,6 +106,10 @@ class Inbox(Feature):
         """Their operators by place; none where the set never changes."""
         return list(self._holders or ())
 
+    def powers_by_operator(self) -> dict[bytes, int]:
+        """The voters' powers. Errors: ValueError where the set never changes."""
+        return dict(zip(self.holders, self._powers, strict=True))
+
     def begin_epoch(self, epoch: EpochInput) -> None:
         """From now on the validators of this epoch report.
 

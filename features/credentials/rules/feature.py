@@ -195,7 +195,7 @@ class Credentials(StakedFeature):
             return
         if (operator, report.verdict) in showing.reports:
             return
-        powers = dict(zip(inbox.holders, inbox.powers, strict=True))
+        powers = inbox.powers_by_operator()
         showing = showing.after(operator, report.verdict, powers)
         self._store(showing)
         if showing.state == "accepted":

@@ -151,7 +151,7 @@ class Feeds(StakedFeature):
 
     def _count_reports(self, feed: Feed, terms: FeedTerms) -> None:
         """An extension runs from now, so that an outage of the network uses up only one."""
-        powers = dict(zip(self._inbox.holders, self._inbox.powers, strict=True))
+        powers = self._inbox.powers_by_operator()
         count = count_reports(terms, self.reported[feed.number], powers)
         self.context.engine.meter.add(len(powers) // 2)
         self.chances += 1

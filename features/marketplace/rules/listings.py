@@ -192,7 +192,7 @@ class ShopListings:
     def delisting_ppm(self, listing: ShopListing) -> int:
         """The part of the present power that has voted against a listing, rounded down."""
         inbox = self._context.the(Inbox)
-        powers = dict(zip(inbox.holders, inbox.powers, strict=True))
+        powers = inbox.powers_by_operator()
         return PPM * sum(powers.get(one, 0) for one in listing.votes) // sum(inbox.powers)
 
     def end(self, listing: ShopListing, state: ListingState, source: bytes) -> None:

@@ -34,7 +34,7 @@ def stake_cap(context: ExchangeContext) -> int:
     inbox, staking = context.the(Inbox), context.the(Staking)
     voters = [
         (Fraction(context.accounts.known(operator).bonded, power), power)
-        for operator, power in zip(inbox.holders, inbox.powers, strict=True)
+        for operator, power in inbox.powers_by_operator().items()
         if power
     ]
     context.engine.meter.add(2 * len(voters))

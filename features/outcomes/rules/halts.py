@@ -56,6 +56,6 @@ class OutcomeHalts:
     def _exceed_a_third(self, operators: Collection[bytes]) -> bool:
         if not operators:
             return False
-        voters = zip(self._inbox.holders, self._inbox.powers, strict=True)
+        voters = self._inbox.powers_by_operator().items()
         support = sum(power for voter, power in voters if voter in operators)
         return 3 * support > sum(self._inbox.powers)

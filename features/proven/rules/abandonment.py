@@ -56,8 +56,7 @@ class ProvenAbandonment(StakedFeature):
         if not self._pending.votes():
             return
         proven, inbox = self.context.the(Proven), self.context.the(Inbox)
-        powers = dict(zip(inbox.holders, inbox.powers, strict=True))
-        agreed = self._pending.take(_DIVERGENCE, powers)
+        agreed = self._pending.take(_DIVERGENCE, inbox.powers_by_operator())
         if agreed is not None and agreed == _expected(proven.ledger):
             proven.blocks = PendingReports()
             proven.operated().abandon()

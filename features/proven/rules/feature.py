@@ -167,8 +167,7 @@ class Proven(StakedFeature):
             ledger.clear_books("pause")
         ledger.advance(self.context.time_ms)
         if has_news:
-            inbox = self.context.the(Inbox)
-            powers = dict(zip(inbox.holders, inbox.powers, strict=True))
+            powers = self.context.the(Inbox).powers_by_operator()
             self._follow_condition(ledger, powers)
             self._follow_blocks(ledger, powers)
             self._follow_inbox(ledger, powers)

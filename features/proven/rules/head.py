@@ -70,7 +70,7 @@ class ProvenHead(StakedFeature):
         operator = inbox.holders[validator] if validator < len(inbox.holders) else b""
         if not (isinstance(report, HEAD_REPORTS) and operator and self.lacks(operator, report)):
             return
-        powers = dict(zip(inbox.holders, inbox.powers, strict=True))
+        powers = inbox.powers_by_operator()
         if isinstance(report, ProvenHeadReport):
             self._heads[operator] = report.block
             self._count_heads(powers)

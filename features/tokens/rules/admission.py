@@ -72,8 +72,7 @@ class Tokens(StakedFeature):
 
     def outcome(self, proposal: Proposal) -> Outcome:
         """What the reports of the present validators add up to."""
-        inbox = self.context.the(Inbox)
-        return proposal.outcome(dict(zip(inbox.holders, inbox.powers, strict=True)))
+        return proposal.outcome(self.context.the(Inbox).powers_by_operator())
 
     def on_report(self, validator: int, report: ValidatorReport) -> None:
         """Replace a validator's report on an open proposal. Effects: `TokenTried` if it is new."""
