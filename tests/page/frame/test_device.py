@@ -1,6 +1,7 @@
 """The page as an app, its notifications, and input methods."""
 
 import io
+import time
 
 import httpx
 from PIL import Image
@@ -109,8 +110,10 @@ def test_a_browser_without_notifications_says_so(visit):
     expect(page.get_by_role("dialog")).to_contain_text("cannot show notifications")
 
 
-def test_the_enter_that_ends_a_composition_sends_nothing(sign_in):
+def test_the_enter_that_ends_a_composition_sends_nothing(node, sign_in):
     page = sign_in(path=f"#/trade/{SPOT}")
+    authorized_ms = node.time_ms  # `set_price` may have moved it ahead of the browser's clock
+    wait_until(lambda: time.time() * 1_000 >= authorized_ms)
     is_ignored = "(it, key) => it.dispatchEvent(new KeyboardEvent('keydown', key))"
     enter = {"key": "Enter", "keyCode": 229, "bubbles": True, "cancelable": True}
     field(page).fill("日本")
