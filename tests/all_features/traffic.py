@@ -24,6 +24,7 @@ from outcry.exchange.types.faults import BadSignature, MalformedEnvelope, Oversi
 from outcry.exchange.types.scopes import NOBODY, SCOPE_ALL, Scope
 from outcry.exchange.types.subaccounts import subaccount_address
 from outcry.features.amm.types.actions import FlashLoan
+from outcry.features.funds.rules import Funds
 from outcry.features.perpetuals.types.actions import AddMargin, RemoveMargin, SetLeverage
 from outcry.primitives import codec
 from outcry.primitives.codec import AMOUNT_MAX
@@ -332,8 +333,11 @@ def _request(kind: EntryKind) -> Callable[[Traffic], object]:
 
 
 def _actions_request(traffic: Traffic) -> None:
+    """A generator may choose a fund as the sender, but a fund's contract makes no requests."""
     payload = codec.encode(traffic.actions())[:ACTIONS_BYTES_MAX]
-    traffic.inbox.add(traffic.draw.account.owner.address, 0, 0, EntryKind.ACT, payload)
+    sender, funds = traffic.draw.account.owner, traffic.draw.exchange.context.get(Funds)
+    if funds is None or all(fund.account is not sender for fund in funds.by_id.values()):
+        traffic.inbox.add(sender.address, 0, 0, EntryKind.ACT, payload)
 
 
 ENTRIES: dict[EntryKind, tuple[float, Callable[[Traffic], object]]] = {

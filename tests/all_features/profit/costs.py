@@ -80,15 +80,15 @@ class StoredState:
 
     def __init__(self, exchange: Exchange) -> None:
         self._exchange, self._size = exchange, len(take(exchange))
-        self.steps = self._entries = 0
+        self.steps, self._entries = 0, Counter[str]()
 
     def check(self) -> None:
         """Check that paid work and inbox entries explain the new bytes. Errors: `Violation`."""
-        size, entries = len(take(self._exchange)), self._exchange.inbox.next_index
+        size, entries = len(take(self._exchange)), Counter(vault=self._exchange.inbox.next_index)
         if proven := proven_ledger(self._exchange):
-            entries += proven.entries
+            entries["proven"] = proven.entries  # which falls if that state ends
         covered = STATE_BYTES_PER_STEP * self.steps
-        covered += STATE_BYTES_PER_ENTRY * (entries - self._entries)
+        covered += STATE_BYTES_PER_ENTRY * (entries - self._entries).total()
         grown = size - self._size
         require(
             grown <= covered, f"the state has grown by {grown:,} bytes; {covered:,} are covered"

@@ -32,6 +32,8 @@ STRATEGY_BLOCKS = 45  # in which the first strategy of a history ends
 SEEDS_MAX = 25 * len(STRATEGIES)
 
 RARE_SEEDS = [
+    34,  # a generator chooses a fund as the sender of a request
+    93,  # the count of the proven state's entries falls
     20_069,  # operators resolve on an unusual location for the proven state
     20_078,  # a bond is taken from the margin
     20_357,  # the proven state's inbox has a burst of new keys
@@ -91,7 +93,7 @@ def test_a_trick_is_found_again_without_the_rule_that_stops_it(strategy, rule):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", [*range(sized(len(STRATEGIES), 200)), *RARE_SEEDS])
+@pytest.mark.parametrize("seed", sorted({*range(sized(len(STRATEGIES), 200)), *RARE_SEEDS}))
 def test_nothing_is_found_under_the_newest_version(seed):
     finding = run_for_profit(seed).finding
     assert finding is None, finding.line
