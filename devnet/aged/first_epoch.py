@@ -29,6 +29,7 @@ from outcry.node.sync.snapshots.contents import Head, parts
 from outcry.node.sync.snapshots.history import history_up_to
 from outcry.primitives import bls, codec
 from outcry.primitives.prices import Price, PriceReport
+from outcry.settlement import publication
 from outcry.settlement.faults import ChainBehind
 from outcry.storage import ChainRecord, Index, RollupRow, SnapshotFolder
 
@@ -97,7 +98,7 @@ class FirstEpoch:
         for row, rollup in self._unsettled:
             statement = rollup_statement(self.genesis, row, signers)
             signature = bls.aggregate([key.sign(statement.digest()) for key in self._anchors])
-            published = settlement.publication.parts(rollup.withdrawals, rollup.changes)
+            published = publication.parts(rollup.withdrawals, rollup.changes)
             receipt = await chain.post_rollup(statement, published, signers, 0, signature)
             self._index.post_rollup(row.number, receipt.tx)
         self._unsettled.clear()

@@ -29,6 +29,7 @@ from outcry.node.settlement.pending import PendingRollup
 from outcry.node.settlement.rollups import Rollups
 from outcry.node.settlement.schedule import PayoutSchedule
 from outcry.primitives.faults import RemoteFault
+from outcry.settlement import publication
 from outcry.settlement.faults import TransactionReverted
 from outcry.storage import Index
 
@@ -240,7 +241,7 @@ class Anchor:
         """What a rollup block publishes: its withdrawals, and the balances that changed."""
         changes = self._index.rollup_changes(number)
         assert changes is not None  # kept until the chain has it
-        return settlement.publication.parts(published_withdrawals(self._index, number), changes)
+        return publication.parts(published_withdrawals(self._index, number), changes)
 
     def statistics(self) -> AnchorStatistics:
         return AnchorStatistics(
