@@ -36,11 +36,14 @@ from outcry.devnet.processes import reserve_port
 from outcry.primitives import bls
 from outcry.primitives.evm import anchors
 from outcry.primitives.evm.balances import Balances, Leaf, encode_changes
+from outcry.primitives.evm.guard import GUARDED_VERSION
+from outcry.settlement import publication
 from outcry.settlement.anvil import find_anvil
 from outcry.settlement.evm_process import evm_command, wait_ready
 
 TRADES = 1_000
 SIGNERS = 16
+WINDOW_S = 7_200
 LOOPRING_BYTES = 28.0  # a trade; https://github.com/Loopring/protocols, design of version 3
 GAS_PER_BYTE = 40  # that is not zero, in a transaction with much data (EIP-7623)
 LOOPRING_GAS = LOOPRING_BYTES * GAS_PER_BYTE + 220_000 / TRADES
@@ -91,12 +94,15 @@ def _published() -> bytes:
         del messages[:_BLOCK_MESSAGES]
         fills += driver.collect()[0]
     rollup = exchange.rollups.cut()
-    [data] = settlement.publication.parts(rollup.withdrawals, rollup.changes)
+    [data] = publication.parts(rollup.withdrawals, rollup.changes)
     return data
 
 
 async def gas_of(parts: list[bytes]) -> int:
-    """The gas of all transactions that bring a rollup block with these parts to a vault."""
+    """The gas of all transactions that bring a rollup block with these parts to the third vault.
+
+    The rollup block changes neither the guard's tree nor an allowance.
+    """
     keys = [bls.AnchorKey(bytes([number]) * 32) for number in range(SIGNERS)]
     signers = [(key.public, 1) for key in keys]
     with tempfile.TemporaryDirectory() as name:
@@ -111,7 +117,11 @@ async def gas_of(parts: list[bytes]) -> int:
                     settlement.TokenPlan("BASE", "Base", 6, 1),
                     settlement.TokenPlan("QUOTE", "Quote", 6, 1),
                 ]
-                deployment = await trio.to_thread.run_sync(deployer.deploy, signers, plans)
+                guard = settlement.GuardPlan(anchors.keccak(b"validators"), {})
+                deploy = partial(
+                    deployer.deploy, version=GUARDED_VERSION, guard=guard, window_s=WINDOW_S
+                )
+                deployment = await trio.to_thread.run_sync(deploy, signers, plans)
             chain = settlement.Chain([url], deployment, key=settlement.dev_key(0))
             blocks = []
             for number, data in (1, parts[-1:]), (2, parts):  # the first one pays for new storage
