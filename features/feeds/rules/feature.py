@@ -11,6 +11,7 @@ to correct its value, and quick liars weigh no more than slow voters.
 
 from collections import Counter
 from collections.abc import Callable
+from functools import partial
 from typing import Final
 
 from msgspec.structs import replace
@@ -243,7 +244,8 @@ class Feeds(StakedFeature):
             case AddFeeds():
                 self._resolutions.vote(request, motion, self._check_new, self._add_all)
             case VoidFeeds():
-                self._resolutions.vote(request, motion, self._check_voidable, self._void_all)
+                check = partial(self._check_voiding, request.account.address)
+                self._resolutions.vote(request, motion, check, self._void_all)
 
     def _check_new(self, motion: AddFeeds) -> None:
         self.context.engine.meter.add(FEED_WORK * len(motion.feeds))
@@ -260,10 +262,18 @@ class Feeds(StakedFeature):
         for terms in motion.feeds:
             self.add(Feed(self.added + 1, terms, terms.deadline_ms))
 
-    def _check_voidable(self, motion: VoidFeeds) -> None:
+    def _check_voiding(self, operator: bytes, motion: VoidFeeds) -> None:
+        """A vote replaces the operator's last one, which may be halting trade on another feed."""
         feeds = [self.table.find(number) for number in motion.feeds]
         if all(feed.has_ended for feed in feeds):
             raise MotionRefused("these feeds are final or void already; see outcry feed list")
+        last = dict(self._resolutions.votes_for(VoidFeeds)).get(operator, motion)
+        for number in sorted(set(last.feeds) - set(motion.feeds)):
+            if number in self.table.places and not self.table.find(number).has_ended:
+                raise MotionRefused(
+                    f"you have voted to void feed {number}; name it again, or first take that "
+                    "vote back with outcry vote abstain"
+                )
 
     def _void_all(self, motion: VoidFeeds) -> None:
         for feed in map(self.table.find, motion.feeds):

@@ -8,7 +8,9 @@ from typing import Final
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.governance.resolutions import Resolutions
+from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.inbox import Inbox
+from outcry.exchange.types.resolutions import Move
 from outcry.features.feeds.rules import Feeds
 from outcry.features.feeds.types.actions import VoidFeeds
 from outcry.features.feeds.types.records import Feed
@@ -31,14 +33,17 @@ class OutcomeHalts:
         self.clocks: dict[bytes, int] = {}
 
     def read_clocks(self) -> None:
-        """Note the clocks in this block's links, and forget those that block time has reached."""
+        """Keep the clock in each voter's newest link, for as long as it is ahead of block time."""
         now_ms, holders = self._context.time_ms, self._inbox.holders
+        for place, time_ms in self._context.clocks:
+            operator = holders[place] if place < len(holders) else b""
+            if operator and time_ms >= now_ms + CLOCK_LEAD_MS_MIN:
+                self.clocks[operator] = time_ms
+            else:
+                self.clocks.pop(operator, None)
         for operator, time_ms in list(self.clocks.items()):
             if time_ms <= now_ms or operator not in holders:
                 del self.clocks[operator]
-        for place, time_ms in self._context.clocks:
-            if time_ms >= now_ms + CLOCK_LEAD_MS_MIN and place < len(holders) and holders[place]:
-                self.clocks[holders[place]] = time_ms
 
     def reason(self, feed: Feed) -> str:
         """Why markets on a feed take no orders now; empty if they do."""
@@ -49,9 +54,18 @@ class OutcomeHalts:
         votes = self._resolutions.votes_for(VoidFeeds)
         if self._exceed_a_third({voter for voter, vote in votes if feed.number in vote.feeds}):
             return f"operators are voting to void feed {feed.number}"
-        if 0 < self._resolutions.ends_ms < feed.next_ms + self._delay_ms:
-            return "the network is moving, and may end before the result"
+        if self._may_end_before(feed.next_ms + self._delay_ms):
+            return "operators are moving the network, which may end before the result"
         return ""
+
+    def _may_end_before(self, time_ms: int) -> bool:
+        """Once a move is resolved, no further one can bring the end forward."""
+        if self._resolutions.moving is not None:
+            return self._resolutions.ends_ms < time_ms
+        left_ms, votes = time_ms - self._context.time_ms, self._resolutions.votes_for(Move)
+        return self._exceed_a_third(
+            {voter for voter, vote in votes if vote.notice_days * DAY_MS < left_ms}
+        )
 
     def _exceed_a_third(self, operators: Collection[bytes]) -> bool:
         if not operators:

@@ -8,7 +8,7 @@ from outcry.exchange.types.actions import CancelAfter, CloseAccount, Together, T
 from outcry.exchange.types.block import BlockInput, EntryKind
 from outcry.exchange.types.faults import AccountBound, NotTogether
 from outcry.exchange.types.pauses import EPOCHS
-from outcry.exchange.types.resolutions import Move, Suspend
+from outcry.exchange.types.resolutions import Abstain, MotionRefused, Move, Suspend
 from outcry.exchange.work.allowances import Allowances
 from outcry.features.feeds.types.actions import VoidFeeds
 from outcry.features.outcomes.rules.markets import OutcomeMarket
@@ -110,6 +110,13 @@ def test_the_clocks_of_a_third_close_a_market_while_block_time_is_held_back(worl
     assert world.refusals(world.bob, buy(10, "no", 40)) == [OutcomeClosed.code]
 
 
+def test_a_corrected_clock_closes_no_market(world):
+    empty_block(world, clocks=((0, 2**62),))
+    empty_block(world, clocks=((0, world.exchange.time_ms), (1, 2**62)))
+    world.bet()
+    assert world.contracts(world.alice) == (10, 0)
+
+
 def test_nobody_can_buy_cheap_halves_while_operators_vote_to_void(world):
     assert world.vote(VoidFeeds([1]), [0]) == []
     world.do(world.alice, buy(10, "yes", 95))
@@ -117,10 +124,43 @@ def test_nobody_can_buy_cheap_halves_while_operators_vote_to_void(world):
     assert world.refusals(world.bob, buy(10, "no", 5)) == [OutcomeClosed.code]
 
 
-def test_nobody_can_buy_cheap_halves_once_the_network_may_end_first(world):
-    world.do(world.alice, buy(10, "yes", 95))
-    assert world.vote(Move(b"m" * 32, b"w" * 20, "https://example.org", 0)) == []
+def test_a_vote_to_void_another_feed_does_not_lift_a_halt(world):
+    other = world.add_feed(title="Rain in Bonn")
+    assert world.vote(VoidFeeds([1]), [0, 1]) == []
+    assert world.vote(VoidFeeds([other]), [0]) == [MotionRefused.code]
+    assert world.vote(VoidFeeds([1, other]), [0]) == []
     assert world.refusals(world.bob, buy(10, "no", 5)) == [OutcomeClosed.code]
+
+
+def test_an_operator_who_abstains_lifts_a_halt_and_can_vote_anew(world):
+    other = world.add_feed(title="Rain in Bonn")
+    assert world.vote(VoidFeeds([1]), [0, 1]) == world.vote(Abstain(), [0]) == []
+    assert world.vote(VoidFeeds([other]), [0]) == []
+    world.bet()
+
+
+def test_a_vote_to_void_need_not_repeat_a_feed_that_has_ended(world):
+    assert world.vote(VoidFeeds([1]), [0]) == []
+    world.decide(None)
+    later = {"closes_ms": 160_000, "at_ms": 170_000, "deadline_ms": 180_000}
+    assert world.vote(VoidFeeds([world.add_feed(**later)]), [0]) == []
+
+
+def move(notice_days):
+    return Move(b"m" * 32, b"w" * 20, "https://example.org", notice_days)
+
+
+@pytest.mark.parametrize("operators", [range(2), range(4)], ids=["half", "resolved"])
+def test_nobody_can_buy_cheap_halves_once_the_network_may_end_first(world, operators):
+    world.do(world.alice, buy(10, "yes", 95))
+    assert world.vote(move(0), operators) == []
+    assert world.refusals(world.bob, buy(10, "no", 5)) == [OutcomeClosed.code]
+
+
+def test_a_move_halts_no_market_that_pays_before_the_end(world):
+    assert world.vote(move(1)) == []
+    assert world.vote(move(0), range(2)) == []  # a later move cannot bring the end forward
+    world.bet()
 
 
 def test_a_pause_of_epochs_does_not_repeat_a_missed_report(world):
