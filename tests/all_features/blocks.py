@@ -30,7 +30,7 @@ from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from tests.all_features.generators.credential_actions import showing_reports
 from tests.all_features.generators.key_reports import key_reports
 from tests.all_features.generators.moderation_actions import declines
-from tests.all_features.generators.outcome_actions import feed_reports
+from tests.all_features.generators.outcome_actions import feed_reports, voters_clocks
 from tests.all_features.generators.proven_chain import StateChain
 from tests.all_features.generators.shop_actions import review_keys
 from tests.all_features.generators.stake_actions import with_scores
@@ -85,7 +85,8 @@ class Blocks:
         found = *trials(draw, places), *showing_reports(draw, places), *review_keys(draw)
         found += declines(draw, places) + key_reports(draw, places) + feed_reports(draw, places)
         found += self.state_chain.reports(places, epoch)
-        block = BlockInput(height, time_ms, transactions, *reports, Verdicts(), reports=found)
+        links = {"reports": found, "clocks": voters_clocks(draw, places, time_ms)}
+        block = BlockInput(height, time_ms, transactions, *reports, Verdicts(), **links)
         if height > 1 and scenario.rates.pause and draw.chance(scenario.rates.pause):
             return replace(block, pauses=(self._any_pause(block),))
         return block

@@ -38,7 +38,7 @@ from outcry.features.feeds.rules.timing import (
     check_terms,
     timing_of,
 )
-from outcry.features.feeds.types.actions import AddFeeds, FeedReport, VoidFeeds
+from outcry.features.feeds.types.actions import WITHDRAWN, AddFeeds, FeedReport, VoidFeeds
 from outcry.features.feeds.types.errors import AverageRefused
 from outcry.features.feeds.types.events import FeedChanged
 from outcry.features.feeds.types.records import FEEDS_ROOT, AverageTerms, Feed, FeedTerms
@@ -103,16 +103,18 @@ class Feeds(StakedFeature):
         self._resumed_ms = NEVER if is_paused else min(self._resumed_ms, self.context.time_ms)
 
     def on_report(self, validator: int, report: ValidatorReport) -> None:
-        """Replace a voter's values, except those that are early, late or impossible."""
+        """Replace or withdraw a voter's values. Early, late and impossible ones are ignored."""
         holders = self._inbox.holders
         if not isinstance(report, FeedReport) or validator >= len(holders):
             return
         for number, value in report.values if holders[validator] else ():
-            if number in self.reported:
-                terms = self.table.find(number).terms
-                assert isinstance(terms, FeedTerms)
-                if self.context.time_ms >= terms.at_ms and (value is None or terms.allows(value)):
-                    self.reported[number][holders[validator]] = value
+            if number not in self.reported:
+                continue
+            terms, values = self.table.find(number).terms, self.reported[number]
+            if value == WITHDRAWN:
+                values.pop(holders[validator], None)
+            elif self.context.time_ms >= terms.at_ms and (value is None or terms.allows(value)):
+                values[holders[validator]] = value
 
     def owed_reports(self) -> OwedReports:
         """None during a pause, which can keep the count from starting anew with each epoch."""

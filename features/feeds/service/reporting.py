@@ -13,7 +13,12 @@ from outcry.features.feeds.lib.reader import FeedArgumentsInvalid
 from outcry.features.feeds.rules import Feeds
 from outcry.features.feeds.service.schedule import ReadSchedule
 from outcry.features.feeds.service.sources import FeedReading, FeedSource, interpret, sources_of
-from outcry.features.feeds.types.actions import REPORTED_ITEMS_MAX, FeedReport
+from outcry.features.feeds.types.actions import (
+    REPORTED_ITEMS_MAX,
+    WITHDRAWN,
+    FeedReport,
+    ReportedValue,
+)
 from outcry.features.feeds.types.records import Feed, FeedTerms
 from outcry.node.node import Node
 from outcry.node.service import Service
@@ -40,7 +45,7 @@ class FeedReporter(Service):
         self._due: list[Feed] = []  # those whose time has come, by deadline
         self._requests: dict[str, dict[str, list[Feed]]] = {}  # the same by kind and URL
         self._readings: dict[int, FeedReading] = {}
-        self._values: dict[int, int | None] = {}  # they outlast a failed reading
+        self._values: dict[int, ReportedValue] = {}  # they outlast a failed reading
         self._unreported = 0
 
     async def run(self) -> None:
@@ -114,8 +119,8 @@ class FeedReporter(Service):
         if number not in self._pending or reading == self._readings.get(number):
             return
         self._readings[number] = reading
-        if reading.state in ("value", "cancelled"):
-            self._values[number] = reading.value
+        if not reading.has_failed:
+            self._values[number] = WITHDRAWN if reading.state == "missing" else reading.value
         write = log.warning if reading.has_failed else log.info
         write("feed_read", feed=number, **reading._asdict())
 
@@ -123,9 +128,9 @@ class FeedReporter(Service):
         """Send the values that the state lacks, those with the nearest deadlines first."""
         news = []
         for feed in self._due:
-            reported, value = feeds.reported[feed.number], self._values.get(feed.number)
-            self._unreported += operator not in reported
-            if feed.number in self._values and (operator, value) not in reported.items():
+            reported = feeds.reported[feed.number].get(operator, WITHDRAWN)
+            self._unreported += reported == WITHDRAWN
+            if (value := self._values.get(feed.number, reported)) != reported:
                 news.append((feed.number, value))
         if news:
             self._node.reports.send(FeedReport(news[:REPORTED_ITEMS_MAX]))

@@ -1,6 +1,6 @@
 """The motions that add and void feeds, and the voters' report."""
 
-from typing import Annotated, Final
+from typing import Annotated, Final, Literal
 
 import msgspec
 
@@ -11,6 +11,11 @@ from outcry.primitives.codec import Unsigned
 
 MOTION_FEEDS_ITEMS_MAX: Final = 32  # more in one motion are refused with E101
 REPORTED_ITEMS_MAX: Final = 48  # so that a report fits a link; one with more says nothing
+
+WITHDRAWN: Final = "withdraw"
+
+ReportedValue = FeedValue | Literal["withdraw"] | None
+"""A value, the withdrawal of the voter's last report, or None for a cancelled or postponed event."""
 
 _Some: Final = msgspec.Meta(min_length=1, max_length=MOTION_FEEDS_ITEMS_MAX)
 
@@ -41,8 +46,8 @@ class VoidFeeds(Motion, tag=231):
 
 
 class FeedReport(ValidatorReport, tag="outcry/feeds/1"):
-    """A voter's values by feed. None says that the event was cancelled or postponed."""
+    """A voter's values by feed."""
 
     values: Annotated[
-        list[tuple[Unsigned, FeedValue | None]], msgspec.Meta(max_length=REPORTED_ITEMS_MAX)
+        list[tuple[Unsigned, ReportedValue]], msgspec.Meta(max_length=REPORTED_ITEMS_MAX)
     ]

@@ -6,7 +6,14 @@ from outcry.exchange.types.actions import Action, Lifetime, Side
 from outcry.features.credentials.types.requirements import ClaimRequirement
 from outcry.features.feeds.rules import Feeds
 from outcry.features.feeds.rules.timing import DEVELOPMENT_TIMING
-from outcry.features.feeds.types.actions import REPORTED_ITEMS_MAX, AddFeeds, FeedReport, VoidFeeds
+from outcry.features.feeds.types.actions import (
+    REPORTED_ITEMS_MAX,
+    WITHDRAWN,
+    AddFeeds,
+    FeedReport,
+    ReportedValue,
+    VoidFeeds,
+)
 from outcry.features.feeds.types.records import TIME_MS_MAX, VALUE_UNITS_MAX, Feed, FeedTerms
 from outcry.features.outcomes.rules import Outcomes
 from outcry.features.outcomes.rules.markets import OutcomeMarket, is_trading
@@ -134,7 +141,7 @@ def _cancel(draw: Draw) -> Action:
 
 
 def feed_reports(draw: Draw, places: list[int]) -> tuple[tuple[int, FeedReport], ...]:
-    """Reports on the feeds that have closed, some of them early, false or impossible."""
+    """Reports on the feeds that have closed, some early, false, impossible or withdrawn."""
     pending = [one for one in _feeds(draw) if one.state == "pending"]
     closed = [one for one in pending if one.terms.closes_ms <= draw.exchange.time_ms + 1_000]
     if not closed or draw.chance(0.3):
@@ -146,14 +153,24 @@ def feed_reports(draw: Draw, places: list[int]) -> tuple[tuple[int, FeedReport],
     )
 
 
-def _values(draw: Draw, feed: Feed, place: int) -> list[int | None]:
+def _values(draw: Draw, feed: Feed, place: int) -> list[ReportedValue]:
     """The value that a voter reports now, if any. Each feed has one of the `BEHAVIOURS`."""
     source = Random(f"feed {draw.scenario.seed} {feed.number}")
     truth, behaviour = source.randrange(len(CHOICES)), source.choice(BEHAVIOURS)
     if place and (behaviour == "silent" or (behaviour == "late" and feed.extensions < 2)):
         return []
     if draw.chance(0.1):
-        return [draw.one(None, -1, 0, VALUE_UNITS_MAX)]
+        return [draw.one(None, WITHDRAWN, -1, 0, VALUE_UNITS_MAX)]
     if behaviour == "corrected" and draw.exchange.time_ms < feed.terms.at_ms + 2_000:
         return [(truth + 1) % len(CHOICES)]
     return [{"split": place % len(CHOICES), "cancelled": None}.get(behaviour, truth)]
+
+
+def voters_clocks(draw: Draw, places: list[int], time_ms: int) -> tuple[tuple[int, int], ...]:
+    """The times in the voters' links. Under this main topic, some run ahead now and then."""
+    is_skewed = draw.scenario.topics[0] == "outcomes" and draw.chance(0.03)
+    leads_ms = (0, 999, 30_000, AMOUNT_MAX)
+    return tuple(
+        (place, min(time_ms + draw.one(*leads_ms), AMOUNT_MAX) if is_skewed else time_ms)
+        for place in places
+    )

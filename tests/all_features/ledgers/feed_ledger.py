@@ -7,7 +7,7 @@ from math import ceil
 from outcry.exchange import BlockInput, Exchange
 from outcry.exchange.types.resolutions import Voted
 from outcry.features.feeds.rules import Feeds
-from outcry.features.feeds.types.actions import AddFeeds, FeedReport, VoidFeeds
+from outcry.features.feeds.types.actions import WITHDRAWN, AddFeeds, FeedReport, VoidFeeds
 from outcry.features.feeds.types.events import FeedChanged
 from outcry.features.feeds.types.records import AverageTerms, FeedTerms
 from outcry.features.perpetuals.rules.oracle import GOOD, Oracle
@@ -41,7 +41,9 @@ class FeedLedger:
         for place, report in () if self._is_paused else block.reports:
             if isinstance(report, FeedReport) and any(holders[place : place + 1]):
                 for feed, value in report.values:
-                    if self._counts(self.terms.get(feed), value):
+                    if value == WITHDRAWN:
+                        self._reports[feed].pop(holders[place], None)
+                    elif self._counts(self.terms.get(feed), value):
                         self._reports[feed][holders[place]] = value
 
     def _counts(self, terms: FeedTerms | AverageTerms | None, value: int | None) -> bool:

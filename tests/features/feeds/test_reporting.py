@@ -8,11 +8,13 @@ from msgspec.structs import replace
 
 from outcry.features.feeds.cli.doctor import check_feeds
 from outcry.features.feeds.lib.kinds import SIMULATED
-from outcry.features.feeds.service.sources import interpret
+from outcry.features.feeds.service import reporting, schedule
+from outcry.features.feeds.service.sources import FeedSource, interpret
 from outcry.features.feeds.types.actions import AddFeeds
 from outcry.node.config import load_config
+from outcry.testing import local_node
 from tests.cli.conftest import outcry  # noqa: F401
-from tests.features.feeds.source_server import RIVER, source_server
+from tests.features.feeds.source_server import RIVER, Raw, source_server
 from tests.features.outcomes import local
 from tests.waiting import wait_until
 
@@ -55,6 +57,26 @@ def test_more_feeds_than_fit_a_report_are_decided_and_then_forgotten(outcry_node
         "outcry_feeds_pending 0"
         in httpx.get(f"{node.url}/metrics", trust_env=False, timeout=60).text
     )
+
+
+def test_a_voter_withdraws_a_value_that_its_source_takes_back(monkeypatch):
+    monkeypatch.setattr("outcry.features.feeds.service.sources.REQUEST_MS_MAX", 60_000)
+
+    def read_anew(answer):
+        """The voter's reports, once it has acted on this answer."""
+        server.answers["/"], reads = answer, source.readings.total()
+        wait_until(lambda: node.advance(60, step=60) or source.readings.total() > reads + 1)
+        node.advance(3)
+        return list(local.feeds_of(node).reported[1].values())
+
+    with source_server() as server:
+        source = FeedSource(server.url, 1)
+        monkeypatch.setattr(reporting, "sources_of", lambda *_: {"rivers": source})
+        monkeypatch.setattr(schedule, "PAUSE_MS_MAX", 1_000)
+        with local_node() as node:
+            local.add_feed(node, kind="rivers", arguments=RIVER.arguments, deadline_ms=10**9)
+            assert read_anew({"level": 2.5}) == read_anew(Raw(503)) == [25]
+            assert read_anew({"level": None}) == []
 
 
 def test_the_doctor_names_pending_feeds_without_an_address(outcry_node, tmp_path, monkeypatch):

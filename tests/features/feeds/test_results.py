@@ -7,7 +7,13 @@ from outcry.exchange.protocol import decode_report
 from outcry.exchange.types.resolutions import MotionRefused
 from outcry.features.feeds.rules.counting import count_reports
 from outcry.features.feeds.rules.timing import EXTENSIONS_ITEMS_MAX, REAL_TIMING, check_terms
-from outcry.features.feeds.types.actions import REPORTED_ITEMS_MAX, AddFeeds, FeedReport, VoidFeeds
+from outcry.features.feeds.types.actions import (
+    REPORTED_ITEMS_MAX,
+    WITHDRAWN,
+    AddFeeds,
+    FeedReport,
+    VoidFeeds,
+)
 from outcry.features.feeds.types.errors import UnknownFeed
 from outcry.features.feeds.types.records import VALUE_UNITS_MAX
 from outcry.primitives import codec, merkle
@@ -78,8 +84,9 @@ def test_unsound_terms_are_refused(changes):
         check_terms(replace(REAL, **changes), REAL_TIMING, 0)
 
 
-def test_the_largest_report_fits_a_link():
-    report = FeedReport([(2**62, -VALUE_UNITS_MAX)] * REPORTED_ITEMS_MAX)
+@pytest.mark.parametrize("value", [-VALUE_UNITS_MAX, WITHDRAWN])
+def test_the_largest_report_fits_a_link(value):
+    report = FeedReport([(2**62, value)] * REPORTED_ITEMS_MAX)
     assert decode_report(codec.encode(report)) == report
 
 
@@ -90,6 +97,13 @@ def test_a_feed_needs_four_fifths_of_the_power_and_exists_once(world):
     world.exchange = restored(world.exchange)
     assert world.vote(AddFeeds([MATCH]), [3]) == []
     assert world.feed(2).terms == MATCH
+
+
+def test_a_report_can_be_withdrawn_until_the_deadline(world):
+    world.report(10, 10, 10, 10)
+    world.report(WITHDRAWN, WITHDRAWN)
+    world.next_stage()
+    assert (world.feed().state, world.feed().extensions) == ("pending", 1)
 
 
 def test_a_correction_counts_until_the_deadline_and_not_later(world):
