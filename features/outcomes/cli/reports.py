@@ -19,8 +19,6 @@ from outcry.features.outcomes.cli.tickets import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from outcry.client import Trader, Viewer
     from outcry.features.outcomes.types.responses import (
         OutcomeBookView,
@@ -84,6 +82,7 @@ def show(options: QueryOptions, market: OutcomeArgument) -> None:
     lines = [
         f"outcome market {found.outcome}: {found.question!r}",
         f"  {_state(found)}; volume: {found.volume}, last price of Yes: {price_text(found.last)}",
+        *([f"  it takes no orders, because {found.halt}"] if found.halt else []),
         f"  discussion: outcry chat history {found.room}",
     ]
     print_lines([*lines, *feed_lines(found.feed), *([cap_line(found), ONE_HALF] if book else [])])
@@ -160,4 +159,6 @@ def _no_price(yes_ticks: int | None) -> str:
 
 
 def _state(market: "OutcomeView") -> str:
+    if market.halt:
+        return "halted"
     return f"{market.state}: {market.result}" if market.result else market.state

@@ -112,4 +112,6 @@ class OutcomesViewer(Namespace):
         market = await self.get(outcome)
         if market.state != "open":
             raise OutcomeClosed(f"outcome market {outcome} is closed; {OutcomeClosed.advice}")
+        if market.halt:
+            raise OutcomeClosed(f"{market.halt}; {OutcomeClosed.advice}")
         return market

@@ -183,7 +183,7 @@ class Outcomes(Custodian):
 
     def _check_question(self, feed: Feed, target: int) -> None:
         """Check that there can be a new market on this. Errors: `OutcomeRefused`."""
-        if reason := self.halts.reason(feed):
+        if reason := self.halts.metered_reason(feed):
             raise OutcomeRefused(f"{reason}; choose another feed or time")
         if not feed.terms.allows(target):
             raise OutcomeRefused(f"the feed has no such value; see outcry feed show {feed.number}")
@@ -199,7 +199,7 @@ class Outcomes(Custodian):
         Errors: `UnknownOutcome`, `OutcomeClosed`, those of `_check_access` and `OutcomeTrading`.
         """
         market = self.markets.find(action.outcome)
-        if reason := self.halts.reason(market.feed):
+        if reason := self.halts.metered_reason(market.feed):
             raise OutcomeClosed(f"{reason}; {OutcomeClosed.advice}")
         if action.side is Side.BUY:
             self._check_access(request.account)

@@ -45,9 +45,13 @@ class OutcomeHalts:
             if time_ms <= now_ms or operator not in holders:
                 del self.clocks[operator]
 
+    def metered_reason(self, feed: Feed) -> str:
+        """As `reason`, for an action, which pays for the work."""
+        self._context.engine.meter.look(len(self.clocks) + self._resolutions.vote_count)
+        return self.reason(feed)
+
     def reason(self, feed: Feed) -> str:
         """Why markets on a feed take no orders now; empty if they do."""
-        self._context.engine.meter.look(len(self.clocks) + self._resolutions.vote_count)
         past = {voter for voter, time_ms in self.clocks.items() if time_ms >= feed.terms.closes_ms}
         if not is_trading(feed, self._context.time_ms) or self._exceed_a_third(past):
             return f"trading on feed {feed.number} has closed"

@@ -6,7 +6,7 @@ from outcry.exchange import Exchange
 from outcry.exchange.types.actions import Side
 from outcry.features.feeds.rules import Feeds
 from outcry.features.outcomes.rules import Outcomes
-from outcry.features.outcomes.rules.markets import OutcomeMarket, is_trading
+from outcry.features.outcomes.rules.markets import OutcomeMarket
 from outcry.features.outcomes.service.worth import PastContracts, PricedContracts
 from outcry.node.risk.holdings import Holding, HoldingSource
 from outcry.node.risk.past import PastReader
@@ -22,7 +22,7 @@ class OutcomeHoldings(HoldingSource):
         token, tick_units = outcomes.token, outcomes.collateral.tick_units
         for market, position in outcomes.collateral.positions.get(account, {}).items():
             units = PricedContracts.of(market, position).worth_ticks * tick_units
-            is_open = is_trading(market.feed, exchange.time_ms)
+            is_open = not outcomes.halts.reason(market.feed)
             locked = "can be sold, or awaits the payout" if is_open else "awaits the payout"
             item = f"outcome {market.number}"
             yield Holding("outcome", item, token, units, locked, _payout_ms(exchange, market))

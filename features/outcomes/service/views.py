@@ -39,13 +39,15 @@ def outcome_view(exchange: Exchange, market: OutcomeMarket) -> responses.Outcome
     outcomes = exchange.context.the(Outcomes)
     book = outcomes.trading.books.by_market.get(market)
     bids, asks = (book.bids.depth(1), book.asks.depth(1)) if book else ([], [])
+    state = state_of(exchange, market) if book else "paid"
+    halt = outcomes.halts.reason(market.feed) if state == "open" else ""
     return responses.OutcomeView(
         outcome=market.number,
         question=question_of(exchange, market),
         feed=feed_view(exchange, market.feed),
         target=market.target,
         opener=hexed(market.opener.address),
-        state=state_of(exchange, market) if book else "paid",
+        state=state,
         result=_result_of(market),
         bid=bids[0][0] if bids else None,
         ask=asks[0][0] if asks else None,
@@ -55,6 +57,7 @@ def outcome_view(exchange: Exchange, market: OutcomeMarket) -> responses.Outcome
         shared_interest=outcomes.collateral.interest[market.subject] if book else 0,
         cap=outcomes.cap(market.feed) if book else 0,
         room=outcome_room(market.number),
+        halt=halt or None,
     )
 
 

@@ -39,6 +39,7 @@ class OutcomeView(msgspec.Struct, frozen=True):
     """An outcome market, with the prices of Yes and its `room` in the chat.
 
     `shared_interest` is the open interest of all markets on its feed or index, up to the `cap`.
+    If an open market refuses orders, `halt` says why.
     """
 
     outcome: Number
@@ -56,6 +57,7 @@ class OutcomeView(msgspec.Struct, frozen=True):
     shared_interest: Number
     cap: Number
     room: str
+    halt: str | None
 
 
 class OutcomeList(msgspec.Struct, frozen=True):

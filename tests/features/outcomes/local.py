@@ -11,6 +11,7 @@ from msgspec.structs import replace
 
 from outcry.client import Wallet
 from outcry.client.synchronous import Trader
+from outcry.exchange.types.resolutions import Move
 from outcry.exchange.types.scopes import Scope
 from outcry.features.feeds.rules import Feeds
 from outcry.features.feeds.types.actions import AddFeeds, FeedReport
@@ -49,6 +50,12 @@ def add_feed(node, terms=RAIN, **changes):
     with trader_of(node, operator_wallet(node)) as operator:
         send(operator, AddFeeds([terms_from_now(node, terms, **changes)]))
     return feeds_of(node).added
+
+
+def halt_by_a_move(node):
+    """Resolve on a move without any notice, which halts all outcome markets."""
+    with trader_of(node, operator_wallet(node)) as operator:
+        send(operator, Move(b"m" * 32, b"w" * 20, "https://example.org", 0))
 
 
 def advance_to(node, time_ms):

@@ -167,6 +167,15 @@ def test_a_long_list_is_paged(visit):
         expect(rows(page, "Markets")).to_have_count(20)
 
 
+def test_a_halted_market_says_why(visit):
+    with local_node() as node, local.trader_of(node) as opener:
+        local.send(opener, OpenOutcome(local.add_feed(node, **TIMES), 1, fee_max=10**12))
+        local.halt_by_a_move(node)
+        page = visit(url=node.url, path="/#/outcomes/1")
+        expect(page.get_by_text("Halted", exact=True)).to_be_visible()
+        expect(page.get_by_text("takes no orders, because operators are moving")).to_be_visible()
+
+
 def test_a_network_without_the_feature_says_so(visit):
     with local_node(version=8) as older:
         page = visit(url=older.url, path="/#/outcomes")

@@ -101,7 +101,7 @@ function Ticket({ view, terms, position, draft, change }: Props & Editing) {
       terms={terms}
       verb={t(`outcomes.${side}.${answer}`)}
       kind={side}
-      action={price && size && !isShort ? placeOutcome(order) : null}
+      action={price && size && !isShort && !view.halt ? placeOutcome(order) : null}
       cost={side === "buy" ? value + fee : 0n}
       onDone={() => change({ size: "" })}
     >
@@ -132,6 +132,7 @@ function Ticket({ view, terms, position, draft, change }: Props & Editing) {
         <Facts facts={[{ name: t("outcomes.free"), value: countText(free) }]} />
       )}
       <Sums order={order} terms={terms} />
+      {view.halt && <p class="warning">{t("outcomes.halt", { reason: view.halt })}</p>}
       {side === "buy" && size > room && (
         <p class="warning">{t("outcomes.cap.near", { room: countText(room) })}</p>
       )}

@@ -21,8 +21,8 @@ export function sumText(units: Units | bigint, { decimals, symbol }: Token): str
   return `${whole}.${part.padEnd(PRICE_PLACES, "0")} ${symbol}`;
 }
 
-export function stateText({ state, result }: OutcomeView): string {
-  const text = t(`outcomes.state.${state}`);
+export function stateText({ state, result, halt }: OutcomeView): string {
+  const text = t(`outcomes.state.${halt ? "halted" : state}`);
   return result ? `${text}: ${t(`outcomes.${result}`)}` : text;
 }
 
