@@ -16,6 +16,7 @@ from outcry.client.unwinding.plans import (
     WithdrawalIncomplete,
 )
 from outcry.features.loans.client.borrower import Borrower
+from outcry.features.loans.rules.deals import Deals
 from outcry.features.notes.client.spending import StepRunner
 from outcry.features.proven.client.money import ProvenMoney
 from tests.people import person
@@ -58,6 +59,24 @@ def test_a_failed_repayment_keeps_its_token_and_the_next_run_repays_from_the_acc
         assert WithdrawalIncomplete.code in said
         assert f"{StepBlocked.code}, the token is still needed to repay loan 1" in said
         assert [one.symbol for one in ann.balances() if one.free] == ["USD"]
+        report = ann.withdraw_all()
+        assert report.is_complete, str((report.failed, report.left))
+
+
+def other_lender(_node, _ann, bob):
+    bob.confirm(bob.notes.shield("USD", 3_000))
+    bob.notes.wallet(bob.wallet).lend(2_000)
+
+
+@pytest.mark.parametrize("node", ["two lenders"], indirect=True)
+def test_a_loan_is_repaid_from_the_account_while_lenders_wait(node, run, monkeypatch):
+    with invested(node, person.notes, person.loans, other_lender) as ann:
+        private = ann.notes.wallet(ann.wallet)
+        private.withdraw("USD", "all", ann.address)
+        with monkeypatch.context() as patch:
+            patch.setattr(Deals, "are_lenders_waiting", True)
+            assert "E137" in run(ann, "withdraw all --yes", code=1)
+        assert not any(position.debt for position in private.positions())
         report = ann.withdraw_all()
         assert report.is_complete, str((report.failed, report.left))
 

@@ -85,9 +85,9 @@ class _Loans:
         self._token, self._fee, self._cash = view.token, notes.fee(view.token), view.lenders.cash
 
     async def plan(self) -> None:
-        """Redeem first, which helps to repay, unless the pool needs the repayments for that."""
+        """Redeem first, which helps to repay, unless lenders wait or the pool lacks the cash."""
         lent = self._view.lenders.units_for(self._notes.units[self._view.shares])
-        is_liquid = lent <= self._cash
+        is_liquid = lent <= self._cash and not self._view.are_lenders_waiting
         if lent and is_liquid:
             self._plan_redemption(lent)
         async with self._notes.wallet._looking() as wallet:

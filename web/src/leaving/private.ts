@@ -81,8 +81,8 @@ class PrivatePlan {
     }
   }
 
-  /** Redeems first, which helps to repay, unless the lenders need the repayments for that. */
-  loans({ lenders, pledges, token: lentToken }: LoansView): void {
+  /** Redeems first, which helps to repay, unless lenders wait or the pool lacks the cash. */
+  loans({ lenders, pledges, token: lentToken, are_lenders_waiting }: LoansView): void {
     const token = Number(lentToken);
     const units =
       (unitsOf(this.#held, LENDERS_SHARES) * BigInt(lenders.value)) /
@@ -91,7 +91,7 @@ class PrivatePlan {
     const order: Order = { kind: "redeem", token: LENDERS_SHARES, size: ALL, feeToken: token };
     const redeem = () => this.#receive(title, order, amounts, this.#fee(token));
     let cash = BigInt(lenders.cash);
-    const isLiquid = units <= cash;
+    const isLiquid = units <= cash && !are_lenders_waiting;
     if (units && isLiquid) redeem();
     for (const { number: position, debt, pledges: posted } of this.#scan.positions) {
       const collateral = pledges.map((one, slot) => ({
@@ -109,7 +109,7 @@ class PrivatePlan {
       }
     }
     if (units > cash) this.#draft.waits.push({ title, amounts, reason: t("leaving.lent.out") });
-    else if (!isLiquid) redeem();
+    else if (units && !isLiquid) redeem();
   }
 
   notes(): void {
