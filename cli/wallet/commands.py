@@ -41,7 +41,7 @@ if TYPE_CHECKING:
 
 _VAULT_STOPPED = (
     "warning: the vault has stopped for good, so free and reserved balances no longer count. "
-    "To see what it still owes you: outcry exit --dry-run"
+    "To see what it still owes you: outcry exit --dry-run --evm URL --vault 0x{vault}"
 )
 
 app = App(
@@ -105,7 +105,7 @@ def balance(options: TraderOptions, evm: EvmOption = "", chains: ChainsOption = 
             remarks += await find(trader.wallet, options.wallet, chains)
         balances = await _balances(trader, with_chain=bool(evm), needs_account=not (evm or remarks))
         if (await trader.status()).evm.stopped:
-            typer.echo(_VAULT_STOPPED, err=True)
+            typer.echo(_VAULT_STOPPED.format(vault=trader.genesis.vault.hex()), err=True)
         return address, remarks, *balances
 
     with money_may_be_left():

@@ -1,5 +1,7 @@
 """A node keeps serving its last balances after the vault has stopped."""
 
+import re
+
 import pytest
 
 from outcry.node.settlement.anchor import Anchor
@@ -11,4 +13,4 @@ def test_the_balance_warns_that_it_no_longer_counts(outcry, make_wallet, monkeyp
     assert "outcry exit" not in outcry(*command).err
     stopped = property(lambda _: True, lambda *_: None)
     monkeypatch.setattr(Anchor, "is_stopped", stopped, raising=False)
-    assert "outcry exit --dry-run" in outcry(*command).err
+    assert re.search("outcry exit --dry-run --evm URL --vault 0x[0-9a-f]{40}", outcry(*command).err)
