@@ -111,6 +111,8 @@ class WatchdogService:
         if self._secret is None:
             scope.cancel()
         elif halts:
+            for fault in halts:
+                _advise_to_keep_watching(fault)
             log.error("node_halted", code=halts[0].code, reason=halts[0].sentence)
         else:
             self._is_ending = True
@@ -167,3 +169,12 @@ class WatchdogService:
             self._is_failing,
             0 if self._watchdog is None else self._watchdog.alarms.sent,
         )
+
+
+def _advise_to_keep_watching(fault: Fault) -> None:
+    """Put a condition before the fault's next step: a node without its index raises no alarm."""
+    cause, step = fault.told()
+    fault.args = (
+        f"{cause}; if other validators have stopped too, or outcry settlement alarms shows a "
+        f"rollup block, keep this node running with its data. Otherwise, {step}",
+    )

@@ -1,6 +1,7 @@
 """Validators raise the alarm on a real vault, whatever the voters give them or hold back."""
 
 import json
+import re
 from collections import Counter
 from dataclasses import replace
 
@@ -11,7 +12,7 @@ import trio
 from outcry.consensus.faults import DoppelgangerSeen, JournalContradiction, RootMismatch
 from outcry.node.alarms import comparison, raising, service, watchdog
 from outcry.node.alarms.raising import TURNS, turn_of
-from outcry.node.faults import StorageMismatch, TrialLost
+from outcry.node.faults import OtherHistory, StorageMismatch, TrialLost
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.evm.guard import Staker, Terms, ValidatorTree, VoteKind
 from outcry.primitives.secp256k1 import EvmKey
@@ -285,6 +286,25 @@ async def test_a_node_that_thieves_have_halted_still_raises_the_alarm(scene, mon
             while not beside.statistics().sent:
                 await trio.sleep(0.05)
             nursery.cancel_scope.cancel()
+
+
+@long
+async def test_the_advice_of_a_halted_node_does_not_disarm_it(scene):
+    beside = service_of(scene)
+
+    async def node():
+        raise OtherHistory(2)
+
+    async def process():
+        with pytest.raises(OtherHistory) as raised:
+            await beside.run_beside(node)
+        _, step = raised.value.told()
+        assert re.match(r"if .* keep this node running with its data\. Otherwise, .*move", step)
+
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(process)
+        await beside.may_begin.wait()
+        nursery.cancel_scope.cancel()
 
 
 @long
