@@ -109,7 +109,9 @@ class Network:
         with patch.object(CheckpointSchedule, "wants_checkpoint", lambda *_: True):
             self.local.advance(0)
             wait_until(lambda: self.node.checkpoint(self.node.exchange.height))
-        self.local._call(ask)
+        # No block is due meanwhile, and each route has a deadline of its own.
+        with patch("outcry.testing._node.STALLED_S_MAX", WAIT_S * len(paths)):
+            self.local._call(ask)
         return found
 
     def _values_for(self, path):
