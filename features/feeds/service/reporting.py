@@ -126,9 +126,9 @@ class FeedReporter(Service):
 
     def _report(self, feeds: Feeds, operator: bytes) -> None:
         """Send the values that the state lacks, those with the nearest deadlines first."""
-        news = []
+        news: list[tuple[int, ReportedValue]] = []
         for feed in self._due:
-            reported = feeds.reported[feed.number].get(operator, WITHDRAWN)
+            reported: ReportedValue = feeds.reported[feed.number].get(operator, WITHDRAWN)
             self._unreported += reported == WITHDRAWN
             if (value := self._values.get(feed.number, reported)) != reported:
                 news.append((feed.number, value))

@@ -15,7 +15,7 @@ REPORTED_ITEMS_MAX: Final = 48  # so that a report fits a link; one with more sa
 WITHDRAWN: Final = "withdraw"
 
 ReportedValue = FeedValue | Literal["withdraw"] | None
-"""A value, the withdrawal of the voter's last report, or None for a cancelled or postponed event."""
+"""A value, the withdrawal of the last one, or None for a cancelled or postponed event."""
 
 _Some: Final = msgspec.Meta(min_length=1, max_length=MOTION_FEEDS_ITEMS_MAX)
 
