@@ -229,14 +229,15 @@ def submit(
 ) -> None:
     """Send the alarms and confirmations that others have signed. Any wallet can pay for this."""
     from outcry.cli.operating.alarms import submission
-    from outcry.cli.operating.alarms.files import SignedVote, load
+    from outcry.cli.operating.alarms.files import load_votes
 
-    votes = {str(path): load(SignedVote, path) for path in files}
+    votes, unreadable = load_votes(files)
     with open_vault(rpc, vault) as exits:
         opened = open_wallet(wallet)
         with progress("sending the votes"):
             result = send(exits, rpc, opened, lambda chain: submission.submit(chain, votes))
-    done = f"{len(votes) - len(result['refused'])} of {len(votes)} files were accepted"
+    done = f"{len(votes) - len(result['refused'])} of {len({*files})} files were accepted"
+    result["refused"] = unreadable | result["refused"]
     _finish(result, done, as_json=as_json)
 
 

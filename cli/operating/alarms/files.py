@@ -1,5 +1,6 @@
 """The files that carry a request to an operator's wallet, and the signed vote back."""
 
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Final, TypeVar
 
@@ -80,6 +81,20 @@ def load(shape: type[R], path: Path) -> R:
     except (TextUnreadable, Malformed) as error:
         reason = complaint(error).partition(";")[0]
         raise VoteFileInvalid(f"{path} is damaged, or another kind of file: {reason}") from None
+
+
+def load_votes(paths: Iterable[Path]) -> tuple[dict[str, SignedVote], dict[str, str]]:
+    """The votes by their files' names, and the reason for each file that has none.
+
+    Errors: OSError.
+    """
+    votes, unreadable = {}, {}
+    for path in paths:
+        try:
+            votes[str(path)] = load(SignedVote, path)
+        except VoteFileInvalid:
+            unreadable[str(path)] = "it is damaged, or is not a signed vote"
+    return votes, unreadable
 
 
 def save(value: Record, path: Path) -> None:
