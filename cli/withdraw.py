@@ -186,10 +186,13 @@ async def _send(
 async def _preview(
     options: TransferOptions, wallet: "Wallet", token: str, amount: str, evm: str
 ) -> None:
-    """Print how long a withdrawal would wait."""
+    """Print how long a withdrawal would wait. Errors: `VaultStopped`."""
     from outcry.client import text, units
+    from outcry.node.faults import VaultStopped
 
     async with open_trader(options.node, wallet, evm, account=options.account) as trader:
+        if (await trader.status()).evm.stopped:
+            raise VaultStopped
         amount = await free_amount(trader, token, amount)
         wait = await trader.withdrawal_wait(token, amount)
         free, parameters = await free_units(trader, token)

@@ -36,6 +36,7 @@ from outcry.cli.whole_balance import owned_amount
 from outcry.primitives.amounts import COIN_DECIMALS, format_units
 
 if TYPE_CHECKING:
+    from outcry.answers.node import EvmView
     from outcry.client import Trader
     from outcry.exchange.envelope import Scope
 
@@ -303,7 +304,7 @@ def withdrawals(options: OwnerOptions, dust: DustOption = False) -> None:
     from outcry.client import text
     from outcry.primitives.secp256k1 import checksum_address
 
-    async def work(trader: "Trader") -> tuple[list[dict[str, Any]], int, bool]:
+    async def work(trader: "Trader") -> tuple[list[dict[str, Any]], int, "EvmView"]:
         tokens = trader.known_tokens
         found = [
             {
@@ -326,11 +327,16 @@ def withdrawals(options: OwnerOptions, dust: DustOption = False) -> None:
             )
         ]
         waiting = sum(held.waiting_withdrawals for held in await trader.accounts())
-        return found, waiting, (await trader.status()).evm.stopped
+        return found, waiting, (await trader.status()).evm
 
-    rows, waiting, has_ended = as_trader(options, work)
-    if has_ended:
+    rows, waiting, vault = as_trader(options, work)
+    if vault.stopped:
         say("the exchange has ended; to take out all that is unpaid, run: outcry exit")
+    elif vault.guard and vault.guard.extended_rollup:
+        say(
+            f"validators have raised an alarm against rollup block {vault.guard.extended_rollup}, "
+            "so large withdrawals wait longer than usual"
+        )
     if options.as_json:
         print_json({"withdrawals": rows, "waiting": waiting})
         return
@@ -340,7 +346,7 @@ def withdrawals(options: OwnerOptions, dust: DustOption = False) -> None:
         shown = [
             [
                 *list(row.values())[:-2],
-                _state_text(row["state"], row["final_ms"], has_ended=has_ended),
+                _state_text(row["state"], row["final_ms"], has_ended=vault.stopped),
             ]
             for row in rows
         ]

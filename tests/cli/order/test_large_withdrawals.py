@@ -59,6 +59,7 @@ def test_a_large_withdrawal_waits_as_announced_and_a_small_one_does_not(
         assert "waits" in outcry("wallet", "withdrawals").out
         assert "raised an alarm" in outcry(*LARGE, "--dry-run").out
         wait_until(lambda: (guard := trader.status().evm.guard) and guard.extended_rollup)
+        assert "raised an alarm" in outcry("wallet", "withdrawals").err
         node.mint(wallet.address, USD=1)
         assert (
             "warning: validators have raised"
@@ -100,3 +101,5 @@ def test_a_withdrawal_of_a_dropped_rollup_block_is_shown_as_undone(outcry, tmp_p
         shown = outcry("wallet", "withdrawals", "--node", node.url, "--wallet", "owner.json")
         assert "undone" in shown.out
         assert "outcry exit" in shown.err
+        preview = outcry(*LARGE, "--dry-run", "--node", node.url, "--wallet", "owner.json")
+        assert (preview.code, "E420" in preview.err) == (1, True)
