@@ -30,7 +30,9 @@ from outcry.primitives.text.times import read_time
 FILE_BYTES_MAX: Final = 65_536  # a longer file: E345
 EXTENSION_DEFAULT: Final = "2h"
 
-_SYNTAX: Final = 'write a number with a point, and a time in quotes, such as "2027-03-05 18:00"'
+_SYNTAX: Final = (
+    'write a number with a point, and a text or a time in quotes, as "2027-03-05 18:00"'
+)
 _FORMS: Final = {
     "kind": "a name in small letters, such as weather",
     "arguments": f"up to {ARGUMENTS_ITEMS_MAX} names in small letters, each with up to "

@@ -161,4 +161,6 @@ def _no_price(yes_ticks: int | None) -> str:
 def _state(market: "OutcomeView") -> str:
     if market.halt:
         return "halted"
+    if market.result in ("yes", "no"):
+        return f"{market.state}: {market.result.title()} won"
     return f"{market.state}: {market.result}" if market.result else market.state

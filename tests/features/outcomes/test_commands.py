@@ -52,7 +52,7 @@ def test_a_market_pays_what_its_ticket_says_at_that_time(outcry_node, bob):
     assert abs(bob("feed show 1 --json")["feed"]["next_ms"] - ticket["pays_ms"]) < 1_000
     local.next_stage(outcry_node, 1)
     assert re.search(r"result.* 10 USD", bob("outcome history"))
-    assert "paid: yes" in bob("outcome show 1")
+    assert "paid: Yes won" in bob("outcome show 1")
 
 
 @pytest.mark.long
