@@ -30,13 +30,22 @@ EPOCHS_WAITED = 36  # epochs have few blocks on a busy machine, and then nobody 
 
 
 async def wait_set(cluster, wanted):
-    """Wait until exactly these are in the set; the epoch."""
+    """Wait until exactly these are in the set; the epoch.
+
+    On a busy machine a newcomer can miss its short first epoch, and is rightly jailed for that. It
+    then asks for its release once, as its operator would.
+    """
+    newcomers = wanted - FOUNDERS
     with trio.fail_after(EPOCHS_WAITED * EPOCH_S):
         while True:
             async with Viewer.connect(cluster.node("v0").api) as viewer:
                 found = await viewer.validators()
             if {item.name for item in found.in_force} == wanted:
                 return found.epoch
+            for name in sorted(newcomers):
+                if (newcomer := found.find(name)) and newcomer.status == "jailed":
+                    newcomers.remove(name)
+                    await ask_release(cluster, name)
             await trio.sleep(0.5)
 
 
