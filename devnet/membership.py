@@ -77,15 +77,17 @@ async def become_validator(
     It votes from the epoch after the next one on. Repeated after an interruption, it goes on.
     Errors: `MembershipFailed`, those of `client`.
     """
+    # The registration goes through this node, and the new one may not have executed it yet.
+    async with Viewer.connect(_other_api(cluster, node.name)) as viewer:
+        known = (await viewer.validators()).find(node.name)
+    if known is not None and known.status in COMING:
+        return
+    if known is not None:
+        raise MembershipFailed(
+            f"{node.name} cannot join while its status is {known.status}; wait until that has "
+            "changed, or choose another name"
+        )
     async with operator(cluster, node.name, node.api) as trader:
-        known = (await trader.validators()).find(node.name)
-        if known is not None and known.status in COMING:
-            return
-        if known is not None:
-            raise MembershipFailed(
-                f"{node.name} cannot join while its status is {known.status}; wait until that has "
-                "changed, or choose another name"
-            )
         await provide_stake(cluster, trader, stake, progress)
     progress(f"registering {node.name}")
     await _run_command(cluster, node.name, "join", "--stake", text(stake, TOKENS[STAKE_TOKEN]))

@@ -2,6 +2,7 @@
 
 import pytest
 import trio
+from msgspec.structs import replace
 
 from outcry.client import Viewer
 from outcry.devnet.faults import MembershipFailed, NotRunning
@@ -57,6 +58,14 @@ def test_a_gateway_cannot_become_a_validator(outcry_cluster):
 async def test_a_refusal_of_the_operators_command_is_passed_on_with_its_advice(outcry_cluster):
     with pytest.raises(MembershipFailed, match=r"rotate-keys .* E\d+: .* of a gateway; name that"):
         await rotate_keys(outcry_cluster, "g0")
+
+
+async def test_a_registration_is_recognised_without_asking_the_validators_own_node(outcry_cluster):
+    """That node may not have executed the registration yet."""
+    unreachable = replace(outcry_cluster.node("v0"), api="http://127.0.0.1:1")
+    steps = []
+    await become_validator(outcry_cluster, unreachable, steps.append)
+    assert steps == []
 
 
 @pytest.mark.long
