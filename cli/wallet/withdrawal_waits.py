@@ -14,6 +14,14 @@ if TYPE_CHECKING:
     from outcry.exchange.types.genesis import Token
 
 
+async def check_vault_runs(trader: "Trader") -> None:
+    """Refuse to promise a payment after the exchange has ended. Errors: `VaultStopped`."""
+    from outcry.node.faults import VaultStopped
+
+    if (await trader.status()).evm.stopped:
+        raise VaultStopped
+
+
 async def announce_wait(trader: "Trader", token: str, amount: str, *, yes: bool) -> int:
     """Warn if a withdrawal would wait longer than usual, and return that delay in milliseconds.
 

@@ -101,5 +101,7 @@ def test_a_withdrawal_of_a_dropped_rollup_block_is_shown_as_undone(outcry, tmp_p
         shown = outcry("wallet", "withdrawals", "--node", node.url, "--wallet", "owner.json")
         assert "undone" in shown.out
         assert "outcry exit" in shown.err
-        preview = outcry(*LARGE, "--dry-run", "--node", node.url, "--wallet", "owner.json")
-        assert (preview.code, "E420" in preview.err) == (1, True)
+        for option in ("--dry-run", "--yes"):
+            refused = outcry(*LARGE, option, "--node", node.url, "--wallet", "owner.json")
+            assert refused.code == 1
+            assert refused.err.startswith("error E420"), "no wait is announced before it"
