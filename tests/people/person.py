@@ -105,6 +105,12 @@ def loans(_node, ann, _bob):
     ann.confirm(ann.loans.bid("ETH", 300, 2))
 
 
+def other_lender(_node, _ann, bob):
+    """So much more lent money that the pool has the cash for Ann's redemption."""
+    bob.confirm(bob.notes.shield("USD", 3_000))
+    bob.notes.wallet(bob.wallet).lend(2_000)
+
+
 def shop(_node, ann, bob):
     """The bonds of a listing and a profile, and a purchase that the seller has not accepted."""
     _publish(ann)

@@ -63,14 +63,9 @@ def test_a_failed_repayment_keeps_its_token_and_the_next_run_repays_from_the_acc
         assert report.is_complete, str((report.failed, report.left))
 
 
-def other_lender(_node, _ann, bob):
-    bob.confirm(bob.notes.shield("USD", 3_000))
-    bob.notes.wallet(bob.wallet).lend(2_000)
-
-
 @pytest.mark.parametrize("node", ["two lenders"], indirect=True)
 def test_a_loan_is_repaid_from_the_account_while_lenders_wait(node, run, monkeypatch):
-    with invested(node, person.notes, person.loans, other_lender) as ann:
+    with invested(node, person.notes, person.loans, person.other_lender) as ann:
         private = ann.notes.wallet(ann.wallet)
         private.withdraw("USD", "all", ann.address)
         with monkeypatch.context() as patch:
