@@ -11,11 +11,11 @@ from msgspec.structs import replace
 
 from outcry.client import Wallet
 from outcry.client.synchronous import Trader
-from outcry.exchange.types.resolutions import Move
 from outcry.exchange.types.scopes import Scope
 from outcry.features.feeds.rules import Feeds
 from outcry.features.feeds.types.actions import AddFeeds, FeedReport
 from tests.features.feeds.world import RAIN
+from tests.features.outcomes.world import move
 
 
 @contextmanager
@@ -55,7 +55,7 @@ def add_feed(node, terms=RAIN, **changes):
 def halt_by_a_move(node):
     """Resolve on a move without any notice, which halts all outcome markets."""
     with trader_of(node, operator_wallet(node)) as operator:
-        send(operator, Move(b"m" * 32, b"w" * 20, "https://example.org", 0))
+        send(operator, move())
 
 
 def advance_to(node, time_ms):

@@ -8,7 +8,7 @@ from outcry.exchange.types.actions import CancelAfter, CloseAccount, Together, T
 from outcry.exchange.types.block import BlockInput, EntryKind
 from outcry.exchange.types.faults import AccountBound, NotTogether
 from outcry.exchange.types.pauses import EPOCHS
-from outcry.exchange.types.resolutions import Abstain, MotionRefused, Move, Suspend
+from outcry.exchange.types.resolutions import Abstain, MotionRefused, Suspend
 from outcry.exchange.work.allowances import Allowances
 from outcry.features.feeds.types.actions import VoidFeeds
 from outcry.features.outcomes.rules.markets import OutcomeMarket
@@ -16,7 +16,7 @@ from outcry.features.outcomes.types.actions import CancelOutcome, OpenIndexOutco
 from outcry.features.outcomes.types.errors import OutcomeClosed, OutcomeRefused
 from tests.exchange.world import QUOTE, restored
 from tests.features.feeds.world import BTC, DOLLAR, RAIN
-from tests.features.outcomes.world import CENT, OutcomeWorld, buy, sell
+from tests.features.outcomes.world import CENT, OutcomeWorld, buy, move, sell
 
 HOUR_MS = 3_600_000
 
@@ -144,10 +144,6 @@ def test_a_vote_to_void_need_not_repeat_a_feed_that_has_ended(world):
     world.decide(None)
     later = {"closes_ms": 160_000, "at_ms": 170_000, "deadline_ms": 180_000}
     assert world.vote(VoidFeeds([world.add_feed(**later)]), [0]) == []
-
-
-def move(notice_days):
-    return Move(b"m" * 32, b"w" * 20, "https://example.org", notice_days)
 
 
 @pytest.mark.parametrize("operators", [range(2), range(4)], ids=["half", "resolved"])

@@ -5,7 +5,7 @@ import pytest
 from outcry.exchange.types.actions import CancelAll, Lifetime
 from outcry.exchange.types.block import EntryKind
 from outcry.exchange.types.faults import InsufficientFunds, NotFillable, UnknownOrder, WouldMatch
-from outcry.exchange.types.resolutions import Move, Suspend
+from outcry.exchange.types.resolutions import Suspend
 from outcry.features.credentials.types.errors import ClaimMissing
 from outcry.features.credentials.types.requirements import ClaimRequirement
 from outcry.features.feeds.types.errors import AverageRefused, UnknownFeed
@@ -22,7 +22,7 @@ from outcry.features.outcomes.types.actions import (
 from outcry.features.outcomes.types.events import OutcomeOrderClosed
 from tests.exchange.world import QUOTE
 from tests.features.feeds.world import BTC, DOLLAR, MATCH
-from tests.features.outcomes.world import CENT, FEE, OutcomeWorld, buy, sell
+from tests.features.outcomes.world import CENT, FEE, OutcomeWorld, buy, move, sell
 
 
 @pytest.fixture
@@ -137,7 +137,7 @@ def test_without_access_holders_can_only_sell(world, motion, fault):
 
 
 def test_no_market_opens_that_could_outlast_the_network(world):
-    assert world.vote(Move(b"m" * 32, b"w" * 20, "https://example.org", 0)) == []
+    assert world.vote(move()) == []
     assert world.refusals(world.alice, OpenOutcome(1, 20, DOLLAR)) == [errors.OutcomeRefused.code]
 
 

@@ -1,6 +1,7 @@
 """A network with outcome market 1, on more than 1.0 mm of rain."""
 
 from outcry.exchange.types.actions import Lifetime, Side
+from outcry.exchange.types.resolutions import Move
 from outcry.features.outcomes.rules import Outcomes
 from outcry.features.outcomes.types.actions import OpenOutcome, PlaceOutcome
 from tests.exchange.world import QUOTE, codes
@@ -16,6 +17,11 @@ def buy(size, answer, price, lifetime=Lifetime.GTC, outcome=1):
 
 def sell(size, answer, price, lifetime=Lifetime.GTC, outcome=1):
     return PlaceOutcome(outcome, Side.SELL, answer, price, size, lifetime)
+
+
+def move(notice_days=0):
+    """A motion to move the network, which then may end before a market's result."""
+    return Move(b"m" * 32, b"w" * 20, "https://example.org", notice_days)
 
 
 class OutcomeWorld(FeedWorld):
