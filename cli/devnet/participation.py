@@ -41,8 +41,8 @@ def participation(
 ) -> None:
     """Simulate Proof of Participation with diligent, flaky, lazy, colluding and other validators.
 
-    Every validator runs the real consensus and exchange, on virtual time: 200 epochs take a few
-    minutes. Exit code: 1 if a check fails.
+    Every validator runs the real consensus and exchange, on virtual time: 200 epochs take about
+    half an hour. Exit code: 1 if a check fails.
     """
     check_target(json_file)
     check_target(plot)
