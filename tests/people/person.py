@@ -20,6 +20,7 @@ from outcry.features.marketplace.client.drafts import DraftVariant, ListingDraft
 from outcry.features.notes.client import cache, keys
 from outcry.node.keys import create_keys
 from outcry.primitives.codec import AMOUNT_MAX
+from outcry.features.loans.types.actions import Bid
 from outcry.testing import local_node
 from tests.client.notes.pool_network import Forger
 from tests.features.funds.local_fund import FUND, MARKET, open_fund
@@ -109,6 +110,14 @@ def other_lender(_node, _ann, bob):
     """So much more lent money that the pool has the cash for Ann's redemption."""
     bob.confirm(bob.notes.shield("USD", 3_000))
     bob.notes.wallet(bob.wallet).lend(2_000)
+
+
+def keep_too_little_to_repay(ann):
+    """Leave 50 USD beside the lent money, which is less than the debt of `loans`."""
+    ann.notes.wallet(ann.wallet).withdraw("USD", "all", ann.address)
+    ann.confirm(ann.batch([Bid(one.token, 0, 0) for one in ann.loans.bids()]))
+    free = next(one.free for one in ann.balances() if one.symbol == "USD")
+    ann.confirm(ann.withdraw("USD", int(free) // 10**6 - 50))
 
 
 def shop(_node, ann, bob):

@@ -76,6 +76,18 @@ def test_a_loan_is_repaid_from_the_account_while_lenders_wait(node, run, monkeyp
         assert report.is_complete, str((report.failed, report.left))
 
 
+@pytest.mark.parametrize("node", ["a borrower without cash"], indirect=True)
+def test_lent_money_repays_a_loan_if_lenders_wait_only_while_the_plan_is_read(node, monkeypatch):
+    with invested(node, person.notes, person.loans, person.other_lender) as ann:
+        person.keep_too_little_to_repay(ann)
+        with monkeypatch.context() as patch:
+            patch.setattr(Deals, "are_lenders_waiting", True)
+            plan = ann.plan_withdraw_all()
+        assert [one.what for one in plan.waiting if one.place == "loan"] == []
+        report = ann.withdraw_all(plan)
+        assert report.is_complete, str((report.failed, report.left))
+
+
 def test_a_position_that_the_book_no_longer_takes_keeps_its_margin_and_stop_loss(node):
     makers = []
     with invested(node, person.positions, lambda _node, _ann, bob: makers.append(bob)) as ann:

@@ -83,19 +83,23 @@ class _Loans:
     def __init__(self, draft: Draft, notes: PlannedNotes, view: LoansView, dollar: int) -> None:
         self._draft, self._notes, self._view, self._dollar = draft, notes, view, dollar
         self._token, self._fee, self._cash = view.token, notes.fee(view.token), view.lenders.cash
+        self._lent = view.lenders.units_for(notes.units[view.shares])
 
     async def plan(self) -> None:
-        """Redeem first, which helps to repay, unless lenders wait or the pool lacks the cash."""
-        lent = self._view.lenders.units_for(self._notes.units[self._view.shares])
-        is_liquid = lent <= self._cash and not self._view.are_lenders_waiting
-        if lent and is_liquid:
-            self._plan_redemption(lent)
+        """Redeem first, which helps to repay. If lenders wait or the pool lacks the cash, redeem
+        last, unless a repayment needs that money."""
+        if self._lent <= self._cash and not self._view.are_lenders_waiting:
+            self._plan_redemption()
         async with self._notes.wallet._looking() as wallet:
             positions = wallet.positions()
         for one in positions:
             slots = zip(self._view.pledges, one.now.pledges, strict=False)
             held = [(asset, units) for asset, units in slots if units]
-            if missing := one.now.debt and self._plan_repayment(one.number, one.now.debt):
+            missing = one.now.debt and self._plan_repayment(one.number, one.now.debt)
+            if missing and self._lent:
+                self._plan_redemption()
+                missing = self._plan_repayment(one.number, one.now.debt)
+            if missing:
                 symbol, amount = self._draft.amount(self._token, missing)
                 reason = f"it can be liquidated until it is repaid; deposit {amount} {symbol} first"
                 collateral = {asset.token: units for asset, units in held}
@@ -103,11 +107,12 @@ class _Loans:
                 continue
             for asset, units in held:
                 self._plan_take_out(one.number, asset.token, units, asset.take_out_surcharge)
-        if not is_liquid:
-            self._plan_redemption(lent)
+        self._plan_redemption()
 
-    def _plan_redemption(self, lent: int) -> None:
+    def _plan_redemption(self) -> None:
+        """Redeem what the pool has cash for, and name the rest. A second call plans nothing."""
         draft, token, redeem = self._draft, self._token, self._notes.wallet.redeem
+        lent, self._lent = self._lent, 0
         units = lent if lent <= self._cash else self._cash - self._fee - 1  # shares round up
         if units > self._fee:
             send = partial(redeem, "all" if units == lent else draft.amount(token, units)[1])

@@ -2,6 +2,7 @@
 
 import re
 
+import pytest
 from playwright.sync_api import expect
 
 from outcry.client import Wallet
@@ -12,18 +13,24 @@ from tests.page.trading import press
 from tests.page.wallet import BrowserWallet
 from tests.people import person
 
+REPAY, REDEEM = "Repay loan", "Redeem the lent money"
 
-def test_a_loan_is_repaid_before_the_redemption_while_lenders_wait(
-    node, cluster, sign_in, monkeypatch
+
+@pytest.mark.parametrize("has_cash", [True, False], ids=["with cash", "without"])
+def test_while_lenders_wait_a_redemption_comes_first_only_if_the_repayment_needs_it(
+    node, cluster, sign_in, monkeypatch, has_cash
 ):
     wallet = BrowserWallet(cluster.layout)
     parts = person.notes, person.loans, person.other_lender
     with person.invested(node, *parts, wallet=Wallet.from_hex(wallet.secret)) as ann:
+        if not has_cash:
+            person.keep_too_little_to_repay(ann)
         monkeypatch.setattr(Deals, "are_lenders_waiting", True)
         page = sign_in(wallet=wallet, path="#/portfolio")
         press(page, "Withdraw everything")
         dialog = page.get_by_role("dialog")
         press(dialog, "Include them")
         import_key(dialog, ann)
-        in_order = re.compile("Repay loan.*Redeem the lent money", re.DOTALL)
-        expect(dialog).to_contain_text(in_order, timeout=4 * WAIT_MS)
+        steps = f"{REPAY}.*{REDEEM}" if has_cash else f"{REDEEM}.*{REPAY}"
+        expect(dialog).to_contain_text(re.compile(steps, re.DOTALL), timeout=4 * WAIT_MS)
+        expect(dialog).not_to_contain_text("until it is repaid")

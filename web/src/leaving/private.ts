@@ -81,7 +81,10 @@ class PrivatePlan {
     }
   }
 
-  /** Redeems first, which helps to repay, unless lenders wait or the pool lacks the cash. */
+  /**
+   * Redeems first, which helps to repay. If lenders wait or the pool lacks the cash, it redeems
+   * last, unless a repayment needs that money.
+   */
   loans({ lenders, pledges, token: lentToken, are_lenders_waiting }: LoansView): void {
     const token = Number(lentToken);
     const units =
@@ -89,16 +92,20 @@ class PrivatePlan {
       (BigInt(lenders.supply) || 1n);
     const [title, amounts] = [t("leaving.lent"), [{ token, units }]];
     const order: Order = { kind: "redeem", token: LENDERS_SHARES, size: ALL, feeToken: token };
-    const redeem = () => this.#receive(title, order, amounts, this.#fee(token));
-    let cash = BigInt(lenders.cash);
-    const isLiquid = units <= cash && !are_lenders_waiting;
-    if (units && isLiquid) redeem();
+    let [lent, cash] = [units, BigInt(lenders.cash)];
+    const redeem = () => {
+      if (!lent || lent > cash) return;
+      this.#receive(title, order, amounts, this.#fee(token));
+      lent = 0n;
+    };
+    if (!are_lenders_waiting) redeem();
     for (const { number: position, debt, pledges: posted } of this.#scan.positions) {
       const collateral = pledges.map((one, slot) => ({
         token: Number(one.token),
         units: posted[slot] ?? 0n,
       }));
       const owed = { token, units: owedUnits(debt, BigInt(lenders.index)) };
+      if (debt && this.#funding(owed).missing > 0n) redeem();
       if (debt && !this.#repay(position, debt, owed, collateral)) continue;
       cash += owed.units;
       for (const [slot, one] of collateral.entries()) {
@@ -108,8 +115,8 @@ class PrivatePlan {
         this.#receive(title, order, [one], this.#fee(one.token));
       }
     }
-    if (units > cash) this.#draft.waits.push({ title, amounts, reason: t("leaving.lent.out") });
-    else if (units && !isLiquid) redeem();
+    redeem();
+    if (lent) this.#draft.waits.push({ title, amounts, reason: t("leaving.lent.out") });
   }
 
   notes(): void {
@@ -142,19 +149,25 @@ class PrivatePlan {
     }
   }
 
+  /** What a repayment needs in notes, what the notes lack, and what the account lacks for that. */
+  #funding({ token, units }: Amount) {
+    const fee = this.#fee(token, REPAYMENT_PROOFS);
+    const needed = units + units / INTEREST_PARTS + 2n * fee.units;
+    const short = { token, units: needed - unitsOf(this.#held, token) };
+    const shielded = short.units > 0n ? short.units + this.#fee(token).units : 0n;
+    return { fee, needed, short, missing: shielded && shielded - unitsOf(this.#draft.free, token) };
+  }
+
   /** Plans to repay from notes, and to shield what they lack. False if there is too little. */
   #repay(position: number, size: bigint, owed: Amount, collateral: Amount[]): boolean {
     const [{ token }, draft, title] = [owed, this.#draft, t("leaving.repay", { position })];
-    const fee = this.#fee(token, REPAYMENT_PROOFS);
-    const needed = owed.units + owed.units / INTEREST_PARTS + 2n * fee.units;
-    const short = { token, units: needed - unitsOf(this.#held, token) };
+    const { fee, needed, short, missing } = this.#funding(owed);
+    if (missing > 0n) {
+      const reason = t("leaving.repay.short", { sum: amountsText([{ token, units: missing }]) });
+      draft.waits.push({ title, amounts: collateral, reason });
+      return false;
+    }
     if (short.units > 0n) {
-      const missing = short.units + this.#fee(token).units - unitsOf(draft.free, token);
-      if (missing > 0n) {
-        const reason = t("leaving.repay.short", { sum: amountsText([{ token, units: missing }]) });
-        draft.waits.push({ title, amounts: collateral, reason });
-        return false;
-      }
       draft.free.push(negated(short));
       this.#held.push(short);
       this.#inflow.push(short);
