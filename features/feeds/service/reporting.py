@@ -46,6 +46,7 @@ class FeedReporter(Service):
         self._requests: dict[str, dict[str, list[Feed]]] = {}  # the same by kind and URL
         self._readings: dict[int, FeedReading] = {}
         self._values: dict[int, ReportedValue] = {}  # they outlast a failed reading
+        self._published: set[int] = set()  # the feeds whose source has had a value
         self._unreported = 0
 
     async def run(self) -> None:
@@ -69,6 +70,7 @@ class FeedReporter(Service):
         for number in self._pending.keys() - pending.keys():
             for known in (self._urls, self._readings, self._values):
                 known.pop(number, None)
+        self._published &= pending.keys()
         self._pending, self._unreported = pending, 0
         self._plan([] if operator is None else list(pending.values()))
         if operator is not None:
@@ -111,16 +113,24 @@ class FeedReporter(Service):
                     continue
                 feeds = self._requests[kind][url]
                 readings = await source.read(url, list(map(_terms, feeds)))
-                schedule.record(url, now_ms, has_failed=all(it.has_failed for it in readings))
                 for feed, reading in zip(feeds, readings, strict=True):
                     self._keep(feed.number, reading)
+                has_failed = all(it.has_failed for it in readings) or any(map(self._is_lost, feeds))
+                schedule.record(url, now_ms, has_failed=has_failed)
+
+    def _is_lost(self, feed: Feed) -> bool:
+        """Whether a value has gone, which may also be an error that came with status 200."""
+        return feed.number in self._published and self._values[feed.number] == WITHDRAWN
 
     def _keep(self, number: int, reading: FeedReading) -> None:
         if number not in self._pending or reading == self._readings.get(number):
             return
         self._readings[number] = reading
-        if not reading.has_failed:
-            self._values[number] = WITHDRAWN if reading.state == "missing" else reading.value
+        if reading.state == "missing":
+            self._values[number] = WITHDRAWN
+        elif not reading.has_failed:
+            self._values[number] = reading.value
+            self._published.add(number)
         write = log.warning if reading.has_failed else log.info
         write("feed_read", feed=number, **reading._asdict())
 

@@ -79,6 +79,27 @@ def test_a_voter_withdraws_a_value_that_its_source_takes_back(monkeypatch):
             assert read_anew({"level": None}) == []
 
 
+def test_a_last_read_that_loses_the_value_is_repeated(monkeypatch):
+    """Some sources send their errors with status 200, and all voters read at that moment."""
+    monkeypatch.setattr("outcry.features.feeds.service.sources.REQUEST_MS_MAX", 60_000)
+
+    def read_at(time_ms, answer, reports):
+        server.answers["/"] = answer
+        local.advance_to(node, time_ms)
+        wait_until(lambda: node.advance(0.1) or [*feeds.reported[1].values()] == reports)
+
+    with source_server() as server:
+        source = FeedSource(server.url, 1)
+        monkeypatch.setattr(reporting, "sources_of", lambda *_: {"rivers": source})
+        with local_node() as node:
+            local.add_feed(node, kind="rivers", arguments=RIVER.arguments, deadline_ms=10**7)
+            feeds = local.feeds_of(node)
+            terms = feeds.table.find(1).terms
+            read_at(terms.at_ms, {"level": 2.5}, [25])
+            read_at(terms.deadline_ms - schedule.MARGIN_MS_MAX, {"error": "try later"}, [])
+            read_at(terms.deadline_ms - schedule.MARGIN_MS_MAX // 2, {"level": 2.5}, [25])
+
+
 def test_the_doctor_names_pending_feeds_without_an_address(outcry_node, tmp_path, monkeypatch):
     def finding(sources):
         config = write_settings(tmp_path / "node.toml", outcry_node, sources)
