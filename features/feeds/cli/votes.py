@@ -71,7 +71,7 @@ def void_feeds(
 ) -> None:
     """Vote to void feeds that are not final, so that each contract on them pays one half.
 
-    Operators with four fifths of the power have to name the same feeds. If your last such vote is
+    A feed is void once operators with four fifths of the power name it. If your last such vote is
     still open, name its feeds again.
     """
     from outcry.features.staking.cli.vote import cast_vote

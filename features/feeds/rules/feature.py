@@ -25,8 +25,9 @@ from outcry.exchange.pauses import Pauses
 from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.events import NO_SOURCE
+from outcry.exchange.types.genesis import PPM
 from outcry.exchange.types.reports import NONE_OWED, OwedReports, ValidatorReport
-from outcry.exchange.types.resolutions import MotionRefused
+from outcry.exchange.types.resolutions import MotionRefused, Voted
 from outcry.exchange.types.scopes import NOBODY
 from outcry.features.feeds.rules.averages import Average, Averages
 from outcry.features.feeds.rules.counting import count_reports
@@ -239,7 +240,7 @@ class Feeds(StakedFeature):
         """Count a vote to add feeds, or to void them.
 
         From: the operator of a voter, with scope STAKE.
-        Effects: `Voted`, and with four fifths of the power `FeedChanged` for each feed.
+        Effects: `Voted`, and `FeedChanged` for each feed that four fifths of the power name.
         Errors: `NoVote`, `MotionRefused`, `UnknownFeed`; then nothing changed.
         """
         match motion := request.action:
@@ -248,6 +249,7 @@ class Feeds(StakedFeature):
             case VoidFeeds():
                 check = partial(self._check_voiding, request.account.address)
                 self._resolutions.vote(request, motion, check, self._void_all)
+                self._void_common(request, motion)
 
     def _check_new(self, motion: AddFeeds) -> None:
         self.context.engine.meter.add(FEED_WORK * len(motion.feeds))
@@ -271,16 +273,33 @@ class Feeds(StakedFeature):
             raise MotionRefused("these feeds are final or void already; see outcry feed list")
         last = dict(self._resolutions.votes_for(VoidFeeds)).get(operator, motion)
         for number in sorted(set(last.feeds) - set(motion.feeds)):
-            if number in self.table.places and not self.table.find(number).has_ended:
+            if self._can_void(number):
                 raise MotionRefused(
-                    f"you have voted to void feed {number}; name it again, or first take that "
-                    "vote back with outcry vote abstain"
+                    f"you have voted to void feed {number}; name it again, or first take all your "
+                    "votes back with outcry vote abstain"
                 )
 
+    def _can_void(self, number: int) -> bool:
+        return number in self.table.places and not self.table.find(number).has_ended
+
     def _void_all(self, motion: VoidFeeds) -> None:
-        for feed in map(self.table.find, motion.feeds):
-            if not feed.has_ended:
-                self._void(feed, "resolution")
+        for number in filter(self._can_void, motion.feeds):
+            self._void(self.table.find(number), "resolution")
+
+    def _void_common(self, request: ActionContext, motion: VoidFeeds) -> None:
+        """Resolve on each feed that four fifths name in different lists, and drop spent votes."""
+        votes, powers = self._resolutions.votes_for(VoidFeeds), self._inbox.powers_by_operator()
+        support, total = Counter[int](), sum(self._inbox.powers)
+        for operator, vote in votes:
+            self.context.engine.meter.look(len(vote.feeds))
+            support.update(dict.fromkeys(vote.feeds, powers.get(operator, 0)))
+        for number in filter(self._can_void, motion.feeds):
+            if (ppm := PPM * support[number] // total) >= motion.majority_ppm:
+                self._void_all(single := VoidFeeds([number]))
+                fields = request.account.address, single.kind, single.name(), ppm, True
+                self.context.engine.emit(Voted(request.source, *fields))
+        self._resolutions.drop_votes({motion.topic()})
+        self._resolutions.restore_votes(it for it in votes if any(map(self._can_void, it[1].feeds)))
 
     # ---- stored state -------------------------------------------------------------------------
 

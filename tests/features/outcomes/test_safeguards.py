@@ -3,6 +3,7 @@
 import pytest
 
 from outcry.exchange.admission import are_exits
+from outcry.exchange.governance.resolutions import Resolutions
 from outcry.exchange.orders import switches
 from outcry.exchange.types.actions import CancelAfter, CloseAccount, Together, Transfer
 from outcry.exchange.types.block import BlockInput, EntryKind
@@ -130,6 +131,17 @@ def test_a_vote_to_void_another_feed_does_not_lift_a_halt(world):
     assert world.vote(VoidFeeds([other]), [0]) == [MotionRefused.code]
     assert world.vote(VoidFeeds([1, other]), [0]) == []
     assert world.refusals(world.bob, buy(10, "no", 5)) == [OutcomeClosed.code]
+
+
+@pytest.mark.parametrize("voters", [(0, 1, 2, 3), (1, 2, 3, 0)], ids=["first", "last"])
+def test_a_vote_that_names_a_further_feed_counts_for_the_one_that_all_name(world, voters):
+    other = world.add_feed(title="Rain in Bonn")
+    for voter in voters:
+        assert world.feed().state == "pending"
+        assert world.vote(VoidFeeds([1] if voter else [other, 1, 1]), [voter]) == []
+    assert (world.feed().reason, world.feed(other).state) == ("resolution", "pending")
+    still_open = world.exchange.context.the(Resolutions).votes_for(VoidFeeds)
+    assert still_open == [(world.operators[0].address, VoidFeeds([other, 1, 1]))]
 
 
 def test_an_operator_who_abstains_lifts_a_halt_and_can_vote_anew(world):
