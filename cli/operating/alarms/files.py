@@ -84,16 +84,15 @@ def load(shape: type[R], path: Path) -> R:
 
 
 def load_votes(paths: Iterable[Path]) -> tuple[dict[str, SignedVote], dict[str, str]]:
-    """The votes by their files' names, and the reason for each file that has none.
-
-    Errors: OSError.
-    """
+    """The votes by their files' names, and the reason for each file that has none."""
     votes, unreadable = {}, {}
     for path in paths:
         try:
             votes[str(path)] = load(SignedVote, path)
         except VoteFileInvalid:
             unreadable[str(path)] = "it is damaged, or is not a signed vote"
+        except OSError as error:
+            unreadable[str(path)] = f"it cannot be read: {error.strerror}"
     return votes, unreadable
 
 

@@ -85,9 +85,9 @@ def test_operators_see_a_theft_and_end_the_exchange_from_cold_wallets(desk, monk
         Path("s0").read_text().replace(desk.operators[0].address.hex(), "1" * 40)
     )
     Path("cut").write_text(Path("s0").read_text()[:99])
-    result = desk.json("submit request cut s0 bad s1 s2 s3 CHAIN --wallet stranger")
+    result = desk.json("submit request cut absent . s0 bad s1 s2 s3 CHAIN --wallet stranger")
     assert (len(result["sent"]), result["disputed"]) == (2, 1)
-    assert [*result["refused"]] == ["request", "cut", "bad"]
+    assert [*result["refused"]] == ["request", "cut", "absent", ".", "bad"]
     assert RollupNotOpen.code in desk("decline 1 NODE").err
     assert desk("alarms NODE").out.startswith("the exchange has ended")
     assert "block 1, not 2" in desk("confirm 2 --request request --output other").err
