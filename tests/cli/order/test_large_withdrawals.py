@@ -1,6 +1,7 @@
 """A trader learns which withdrawals wait for the vault's window, and until when."""
 
 import json
+from itertools import product
 
 import pytest
 
@@ -101,7 +102,7 @@ def test_a_withdrawal_of_a_dropped_rollup_block_is_shown_as_undone(outcry, tmp_p
         shown = outcry("wallet", "withdrawals", "--node", node.url, "--wallet", "owner.json")
         assert "undone" in shown.out
         assert "outcry exit" in shown.err
-        for option in ("--dry-run", "--yes"):
-            refused = outcry(*LARGE, option, "--node", node.url, "--wallet", "owner.json")
+        for words, option in product([LARGE, ("withdraw", "all")], ["--dry-run", "--yes"]):
+            refused = outcry(*words, option, "--node", node.url, "--wallet", "owner.json")
             assert refused.code == 1
             assert refused.err.startswith("error E420"), "no wait is announced before it"
