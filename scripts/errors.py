@@ -48,7 +48,8 @@ INTRODUCTION = """\
 Every refusal carries a code that never changes. An asterisk marks a fault of the program that
 reports it, or of its files, keys or settings. All other faults concern a message or a request, and
 only that is refused. "Report this" means: as an issue in Outcry's repository. Before you
-move the data of a halted validator away, read whether it has to [keep watching](../operations/alarms.md#when-a-node-sends).
+move the data of a halted validator away, read whether it has to
+[keep watching](../operations/alarms.md#when-a-node-sends).
 
 Made by `python scripts/errors.py` from the classes; do not edit.
 """

@@ -16,11 +16,11 @@ from outcry.client.synchronous import Trader
 from outcry.features.crosschain.lib.shares import KeyShare
 from outcry.features.crosschain.types.actions import OpenLock, SetSolverBond
 from outcry.features.crosschain.types.terms import REQUEST_MS_MAX, LockTerms
+from outcry.features.loans.types.actions import Bid
 from outcry.features.marketplace.client.drafts import DraftVariant, ListingDraft
 from outcry.features.notes.client import cache, keys
 from outcry.node.keys import create_keys
 from outcry.primitives.codec import AMOUNT_MAX
-from outcry.features.loans.types.actions import Bid
 from outcry.testing import local_node
 from tests.client.notes.pool_network import Forger
 from tests.features.funds.local_fund import FUND, MARKET, open_fund
