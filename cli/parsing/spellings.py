@@ -14,6 +14,8 @@ from typing import Any
 
 import typer
 
+from outcry.primitives.text.wording import shortened
+
 EARLIER_ARGUMENTS = {
     "account transfer": "token amount to",
     "liquidity reward": "market token amount",
@@ -132,7 +134,7 @@ def _named(words: list[str], today: list[str], earlier: list[str]) -> dict[str, 
     old_doubt, new_doubt = (_doubt(one[amount], one["token"]) for one in (old, new))
     if old_doubt == new_doubt == 0 and old != new:
         receiver = f", to account {old['to']}" if "to" in old else ""
-        meaning = f"{old[amount]} of token {old['token']}{receiver}"
+        meaning = shortened(f"{old[amount]} of token {old['token']}{receiver}")
         typer.echo(f"warning: as in earlier releases, this means: {meaning}", err=True)
         if old.get("to") != new.get("to"):
             _confirm_receiver(old, new)

@@ -44,6 +44,11 @@ def test_two_numbers_keep_their_earlier_meaning_and_the_command_says_so(capsys):
     assert "this means: 2 of token USD, to account 25\n" in capsys.readouterr().err
 
 
+def test_that_warning_does_not_repeat_an_overlong_number(capsys):
+    read("state deposit", f"1 {'9' * 3_000}")
+    assert 0 < len(capsys.readouterr().err) < 200
+
+
 @pytest.mark.parametrize("path", ["proven transfer", "state transfer"])
 def test_a_transfer_that_fits_both_orders_asks_at_a_terminal(path, outcry, monkeypatch):
     monkeypatch.setattr(sys, "stdin", io.StringIO("\ny\n"))
