@@ -7,6 +7,7 @@ both speak of Python's types. So plain values are read here, and refusals are wo
 import re
 from collections.abc import Callable
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any, get_args
 
 import typer
@@ -45,6 +46,8 @@ def _read(known: Any, value: Any, convert: Callable[[], Any]) -> Any:
     _check_text(known, value)
     if value is None or known.parameter_info.parser is not None:
         return convert()
+    if value and known.annotation == list[int]:
+        return [_read_item(known, item) for item in value]
     if (plain := _read_plain(known, value)) is not None:
         return plain
     try:
@@ -55,6 +58,15 @@ def _read(known: Any, value: Any, convert: Callable[[], Any]) -> Any:
     if known.annotation in _NUMBERS and not abs(read) < 1 << NUMBER_BITS_MAX:
         raise typer.BadParameter(_refusal(known, value))
     return read
+
+
+def _read_item(known: Any, text: str) -> int:
+    """One of a list of whole numbers. Errors: BadParameter."""
+    item = SimpleNamespace(annotation=int, parameter_info=known.parameter_info, choices=None)
+    number: int | None = _read_plain(item, ungrouped(text))
+    if number is None:
+        raise typer.BadParameter(_refusal(item, text))
+    return number
 
 
 def _check_text(known: Any, value: Any) -> None:
