@@ -171,7 +171,8 @@ def _prepare(
         wallet = open_wallet(options.wallet)
     else:
         if (key := profile.key()) is None:
-            run(lambda: check_port(port))
+            if port:
+                run(lambda: check_port(port))
             key = _authorize(options, DAYS_DEFAULT)
             say(f"authorized a key that can trade for {DAYS_DEFAULT:g} days, but never withdraw")
         wallet, account = key.wallet(), key.account
