@@ -20,7 +20,7 @@ import pytest
 import typer
 
 from outcry.cli import main, registry
-from outcry.client.synchronous import Trader
+from outcry.client.synchronous import Trader, Viewer
 from outcry.exchange.types.scopes import Scope
 from outcry.testing import local_node
 from tests.cli.test_commands import ALL
@@ -32,6 +32,7 @@ from tests.sizes import sized
 NOT_RUN = ("devnet", "ceremony", "doctor", "page", "node run", "signer run", "loan liquidate")
 NOT_RUN += ("state run", "connector run")
 SPOILING = [("close",), ("new-key",), ("authorize",), ("revoke",)]  # get wallets of their own
+NODE_WORKERS = ("outcry.node.history.worker", "outcry.settlement.tables.worker")
 IS_FULL = sized(False, True)
 SAMPLE = ("order", "cancel-after")
 CID = "bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy"
@@ -60,6 +61,7 @@ def confined(own_node, outcry, tmp_path, monkeypatch):
     """The command, which can neither start programs nor connect to anything but `own_node`."""
     own = {("127.0.0.1", urlsplit(url).port) for url in (own_node.url, own_node.evm) if url}
     connect, resolve = socket.socket.connect, socket.getaddrinfo
+    execute = subprocess.Popen._execute_child
 
     def stop(*what, **_):
         pytest.fail(f"the command would leave its test: {what}")
@@ -70,11 +72,16 @@ def confined(own_node, outcry, tmp_path, monkeypatch):
     def resolve_own(host, *rest, **named):
         return resolve(host, *rest, **named) if host in ("127.0.0.1", b"127.0.0.1") else stop(host)
 
+    def execute_workers(process, command, *rest):
+        """The node runs in this process too, and starts its workers when it needs them."""
+        is_worker = len(command) > 3 and command[3] in NODE_WORKERS
+        return execute(process, command, *rest) if is_worker else stop(command)
+
     monkeypatch.setattr(socket.socket, "connect", connect_own)
     monkeypatch.setattr(socket, "getaddrinfo", resolve_own)
     for name in ("connect_ex", "sendto", "listen"):
         monkeypatch.setattr(socket.socket, name, stop)
-    monkeypatch.setattr(subprocess.Popen, "_execute_child", stop)
+    monkeypatch.setattr(subprocess.Popen, "_execute_child", execute_workers)
     monkeypatch.setattr(os, "posix_spawn", stop)
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
     monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO()))
@@ -189,3 +196,5 @@ def test_wrong_values_are_refused_plainly(words, own_node, confined, tmp_path, m
             if found := flaw(done.err):
                 flaws[parameter.opts[0], value[:20]] = found
     assert flaws == {}
+    with Viewer.connect(own_node.url) as viewer:
+        assert viewer.status().height, "without a node, most commands refuse everything alike"
