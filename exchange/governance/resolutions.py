@@ -152,6 +152,11 @@ class Resolutions(StakedFeature):
         """Forget all votes on these topics."""
         self._votes = {key: vote for key, vote in self._votes.items() if key[1] not in topics}
 
+    def keep_votes(self, kind: type[M], is_needed: Callable[[M], bool]) -> None:
+        """Forget the votes of a kind that can no longer decide anything."""
+        votes = self._votes.items()
+        self._votes = {key: it for key, it in votes if not isinstance(it, kind) or is_needed(it)}
+
     def restore_votes(self, votes: Iterable[tuple[bytes, Motion]]) -> None:
         """Add votes that were stored."""
         self._votes |= {(operator, vote.topic()): vote for operator, vote in votes}

@@ -288,9 +288,9 @@ class Feeds(StakedFeature):
 
     def _void_common(self, request: ActionContext, motion: VoidFeeds) -> None:
         """Resolve on each feed that four fifths name in different lists, and drop spent votes."""
-        votes, powers = self._resolutions.votes_for(VoidFeeds), self._inbox.powers_by_operator()
-        support, total = Counter[int](), sum(self._inbox.powers)
-        for operator, vote in votes:
+        powers, total = self._inbox.powers_by_operator(), sum(self._inbox.powers)
+        support = Counter[int]()
+        for operator, vote in self._resolutions.votes_for(VoidFeeds):
             self.context.engine.meter.look(len(vote.feeds))
             support.update(dict.fromkeys(vote.feeds, powers.get(operator, 0)))
         for number in filter(self._can_void, motion.feeds):
@@ -298,8 +298,7 @@ class Feeds(StakedFeature):
                 self._void_all(single := VoidFeeds([number]))
                 fields = request.account.address, single.kind, single.name(), ppm, True
                 self.context.engine.emit(Voted(request.source, *fields))
-        self._resolutions.drop_votes({motion.topic()})
-        self._resolutions.restore_votes(it for it in votes if any(map(self._can_void, it[1].feeds)))
+        self._resolutions.keep_votes(VoidFeeds, lambda vote: any(map(self._can_void, vote.feeds)))
 
     # ---- stored state -------------------------------------------------------------------------
 

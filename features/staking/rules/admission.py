@@ -101,10 +101,7 @@ class ValidatorAdmission(StakedFeature):
 
     def _drop_needless_votes(self) -> None:
         """Forget the votes for candidates that no longer wait."""
-        motions = {motion for _, motion in self._resolutions.votes_for(AdmitValidator)}
-        self._resolutions.drop_votes(
-            {motion.topic() for motion in motions if not self.is_awaited_by(motion.operator)}
-        )
+        self._resolutions.keep_votes(AdmitValidator, lambda vote: self.is_awaited_by(vote.operator))
 
     def record(self) -> ValidatorAdmissionRecord:
         votes_for = self._resolutions.votes_for
