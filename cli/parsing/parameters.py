@@ -7,7 +7,6 @@ both speak of Python's types. So plain values are read here, and refusals are wo
 import re
 from collections.abc import Callable
 from pathlib import Path
-from types import SimpleNamespace
 from typing import Any, get_args
 
 import typer
@@ -47,25 +46,25 @@ def _read(known: Any, value: Any, convert: Callable[[], Any]) -> Any:
     if value is None or known.parameter_info.parser is not None:
         return convert()
     if value and known.annotation == list[int]:
-        return [_read_item(known, item) for item in value]
-    if (plain := _read_plain(known, value)) is not None:
+        return [_read_item(known.parameter_info, item) for item in value]
+    kind, rules = known.annotation, known.parameter_info
+    if (plain := _read_plain(kind, rules, value)) is not None:
         return plain
     try:
         read = convert()
     except typer.BadParameter as error:
         error.message = _refusal(known, value) or error.message.removeprefix("Value error, ")
         raise
-    if known.annotation in _NUMBERS and not abs(read) < 1 << NUMBER_BITS_MAX:
-        raise typer.BadParameter(_refusal(known, value))
+    if kind in _NUMBERS and not abs(read) < 1 << NUMBER_BITS_MAX:
+        raise typer.BadParameter(_number_refusal(kind, rules, value))
     return read
 
 
-def _read_item(known: Any, text: str) -> int:
+def _read_item(rules: Any, text: str) -> int:
     """One of a list of whole numbers. Errors: BadParameter."""
-    item = SimpleNamespace(annotation=int, parameter_info=known.parameter_info, choices=None)
-    number: int | None = _read_plain(item, ungrouped(text))
+    number: int | None = _read_plain(int, rules, ungrouped(text))
     if number is None:
-        raise typer.BadParameter(_refusal(item, text))
+        raise typer.BadParameter(_number_refusal(int, rules, text))
     return number
 
 
@@ -82,9 +81,8 @@ def _check_text(known: Any, value: Any) -> None:
         raise typer.BadParameter("it is not UTF-8; set your terminal to that encoding") from None
 
 
-def _read_plain(known: Any, value: Any) -> Any:
+def _read_plain(kind: Any, rules: Any, value: Any) -> Any:
     """A value of the wanted type; None if only Typer can convert it."""
-    kind, rules = known.annotation, known.parameter_info
     if kind is int and isinstance(value, str) and value.isascii() and value.isdigit():
         number = int(value[:_DIGITS_MAX])
         least, most = rules.min or 0, number if rules.max is None else rules.max
@@ -100,10 +98,13 @@ def _refusal(known: Any, value: Any) -> str:
         return f"{quoted(value)} is not possible{near}; choose one of {', '.join(choices)}"
     if known.annotation not in _NUMBERS:
         return ""
-    least, most = known.parameter_info.min, known.parameter_info.max
-    if most is None and _is_huge(str(value)):
+    return _number_refusal(known.annotation, known.parameter_info, value)
+
+
+def _number_refusal(kind: type, rules: Any, value: Any) -> str:
+    if rules.max is None and _is_huge(str(value)):
         return f"{quoted(value)} is too large; give a number with at most {_DIGITS_MAX} digits"
-    wanted = ", ".join(filter(None, [_NUMBERS[known.annotation], _range(least, most)]))
+    wanted = ", ".join(filter(None, [_NUMBERS[kind], _range(rules.min, rules.max)]))
     return f"{quoted(value)} is not possible; give {wanted}"
 
 
