@@ -32,6 +32,7 @@ STATES = {
     *(f"{kind} decided" for kind in ("number", "choice", "average")),
     *(f"feed pending to {end}" for end in ("pending", "cancelled", "no quorum", "resolution")),
     *(f"feed decided to {end}" for end in ("final", "resolution")),
+    "feed voided by different lists",
     *(f"outcome trade of {buyers} buyers" for buyers in range(3)),
     *(f"outcome order {reason}" for reason in ENDINGS),
     *(f"outcome payout for {reason}" for reason in ("pairs", "result", "void")),

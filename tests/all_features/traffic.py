@@ -43,7 +43,10 @@ from tests.all_features.generators import (  # noqa: F401
     stake_actions,
     token_actions,
 )
-from tests.all_features.generators.outcome_actions import preferred_outcome_action
+from tests.all_features.generators.outcome_actions import (
+    next_voters_version,
+    preferred_outcome_action,
+)
 from tests.all_features.generators.pool_actions import rest_of_group
 from tests.all_features.generators.proposal_actions import agreed_proposal
 from tests.all_features.generators.proven_actions import preferred_action
@@ -175,6 +178,7 @@ class Traffic:
             if holder and draw.chance(0.9):
                 draw.account = known(holder)
                 batch.append(self.envelope([action]))
+                action = next_voters_version(action)
         return batch
 
     def actions(self, first: Row | None = None) -> list[Action]:

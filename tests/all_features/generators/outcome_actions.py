@@ -89,6 +89,11 @@ def _void_feeds(draw: Draw) -> Action:
     return VoidFeeds([draw.one(*feeds).number if feeds else 1 for _ in range(draw.one(1, 2))])
 
 
+def next_voters_version(action: Action) -> Action:
+    """Operators who void the same feeds need not name them in the same order."""
+    return VoidFeeds(action.feeds[::-1]) if isinstance(action, VoidFeeds) else action
+
+
 @generates(actions.SetOutcomeAccess, "outcomes", 0.2, "validators")
 def _set_access(draw: Draw) -> Action:
     requirement = ClaimRequirement(18, [], draw.one([], [1])) if draw.chance(0.25) else None

@@ -2,6 +2,7 @@
 
 from collections import Counter, defaultdict
 from fractions import Fraction
+from itertools import pairwise
 from math import ceil
 
 from outcry.exchange import BlockInput, Exchange
@@ -32,7 +33,11 @@ class FeedLedger:
     def begin_block(self, block: BlockInput, events) -> None:
         """Note the reports that count: a voter's newest possible one, from the feed's time on."""
         exchange, holders = self._exchange, self._exchange.inbox.holders
-        self._resolved = {one.kind for one in events if type(one) is Voted and one.is_resolved}
+        votes = [one for one in events if type(one) is Voted]
+        self._resolved = {vote.kind for vote in votes if vote.is_resolved}
+        for vote, after in pairwise(votes):
+            if vote.source == after.source and after.kind == VoidFeeds.kind and after.is_resolved:
+                self._seen["feed voided by different lists"] += 1
         if self._is_paused:
             self._resumed_ms = block.time_ms
         self._is_paused = exchange.context.get(Feeds) in exchange.pauses.features
