@@ -132,10 +132,7 @@ class Resolutions(StakedFeature):
     ) -> None:
         """Count a vote for any feature's motion. Errors: `NoVote`, those of `check`."""
         operator = request.account.address
-        self.check_operator(operator)
-        self.context.engine.meter.look(len(self._votes))
-        check(motion)
-        self._votes[operator, motion.topic()] = motion
+        self.cast(operator, motion, check)
         ppm = self.support_for(motion).ppm
         is_resolved = ppm >= motion.majority_ppm
         if is_resolved:
@@ -143,6 +140,13 @@ class Resolutions(StakedFeature):
             carry_out(motion)
         fields = motion.kind, motion.name(), ppm, is_resolved
         self.context.engine.emit(Voted(request.source, operator, *fields))
+
+    def cast(self, operator: bytes, motion: M, check: Callable[[M], None]) -> None:
+        """Keep a vote without counting it. Errors: `NoVote`, those of `check`."""
+        self.check_operator(operator)
+        self.context.engine.meter.look(len(self._votes))
+        check(motion)
+        self._votes[operator, motion.topic()] = motion
 
     def votes_for(self, kind: type[M]) -> list[tuple[bytes, M]]:
         """The votes of a kind with their operators, for the feature that stores them."""

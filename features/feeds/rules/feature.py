@@ -247,9 +247,7 @@ class Feeds(StakedFeature):
             case AddFeeds():
                 self._resolutions.vote(request, motion, self._check_new, self._add_all)
             case VoidFeeds():
-                check = partial(self._check_voiding, request.account.address)
-                self._resolutions.vote(request, motion, check, self._void_all)
-                self._void_common(request, motion)
+                self._vote_to_void(request, motion)
 
     def _check_new(self, motion: AddFeeds) -> None:
         self.context.engine.meter.add(FEED_WORK * len(motion.feeds))
@@ -282,23 +280,27 @@ class Feeds(StakedFeature):
     def _can_void(self, number: int) -> bool:
         return number in self.table.places and not self.table.find(number).has_ended
 
-    def _void_all(self, motion: VoidFeeds) -> None:
-        for number in filter(self._can_void, motion.feeds):
+    def _vote_to_void(self, request: ActionContext, motion: VoidFeeds) -> None:
+        """Each feed has its own count. `Voted` reports the highest among the motion's feeds."""
+        operator = request.account.address
+        self._resolutions.cast(operator, motion, partial(self._check_voiding, operator))
+        support = self._support_to_void(motion.feeds)
+        resolved = [number for number, ppm in support.items() if ppm >= motion.majority_ppm]
+        for number in resolved:
             self._void(self.table.find(number), "resolution")
+        self._resolutions.keep_votes(VoidFeeds, lambda vote: any(map(self._can_void, vote.feeds)))
+        fields = motion.kind, motion.name(), max(support.values()), bool(resolved)
+        self.context.engine.emit(Voted(request.source, operator, *fields))
 
-    def _void_common(self, request: ActionContext, motion: VoidFeeds) -> None:
-        """Resolve on each feed that four fifths name in different lists, and drop spent votes."""
+    def _support_to_void(self, numbers: list[int]) -> dict[int, int]:
+        """For each of these feeds that can be voided, the ppm of the power whose votes name it."""
         powers, total = self._inbox.powers_by_operator(), sum(self._inbox.powers)
-        support = Counter[int]()
+        power = dict.fromkeys(filter(self._can_void, numbers), 0)
         for operator, vote in self._resolutions.votes_for(VoidFeeds):
             self.context.engine.meter.look(len(vote.feeds))
-            support.update(dict.fromkeys(vote.feeds, powers.get(operator, 0)))
-        for number in filter(self._can_void, motion.feeds):
-            if (ppm := PPM * support[number] // total) >= motion.majority_ppm:
-                self._void_all(single := VoidFeeds([number]))
-                fields = request.account.address, single.kind, single.name(), ppm, True
-                self.context.engine.emit(Voted(request.source, *fields))
-        self._resolutions.keep_votes(VoidFeeds, lambda vote: any(map(self._can_void, vote.feeds)))
+            for number in power.keys() & vote.feeds:
+                power[number] += powers.get(operator, 0)
+        return {number: PPM * part // total for number, part in power.items()}
 
     # ---- stored state -------------------------------------------------------------------------
 

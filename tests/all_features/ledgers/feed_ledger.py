@@ -35,8 +35,8 @@ class FeedLedger:
         exchange, holders = self._exchange, self._exchange.inbox.holders
         votes = [one for one in events if type(one) is Voted]
         self._resolved = {vote.kind for vote in votes if vote.is_resolved}
-        for vote, after in pairwise(votes):
-            if vote.source == after.source and after.kind == VoidFeeds.kind and after.is_resolved:
+        for earlier, vote in pairwise(one for one in votes if one.kind == VoidFeeds.kind):
+            if vote.is_resolved and vote.motion != earlier.motion:
                 self._seen["feed voided by different lists"] += 1
         if self._is_paused:
             self._resumed_ms = block.time_ms

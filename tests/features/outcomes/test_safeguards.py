@@ -144,6 +144,15 @@ def test_a_vote_that_names_a_further_feed_counts_for_the_one_that_all_name(world
     assert still_open == [(world.operators[0].address, VoidFeeds([other, 1, 1]))]
 
 
+def test_a_vote_to_void_one_feed_outlasts_the_resolution_on_another(world):
+    other = world.add_feed(title="Rain in Bonn")
+    world.begin(powers=[28, 28, 28, 16])
+    assert world.vote(VoidFeeds([other]), [3]) == world.vote(VoidFeeds([1]), [0, 1, 2]) == []
+    assert world.feed().reason == "resolution"
+    still_open = world.exchange.context.the(Resolutions).votes_for(VoidFeeds)
+    assert still_open == [(world.operators[3].address, VoidFeeds([other]))]
+
+
 def test_an_operator_who_abstains_lifts_a_halt_and_can_vote_anew(world):
     other = world.add_feed(title="Rain in Bonn")
     assert world.vote(VoidFeeds([1]), [0, 1]) == world.vote(Abstain(), [0]) == []
