@@ -50,9 +50,12 @@ class ReadSchedule:
             self._plans[url] = plan._replace(last_read_ms=free_ms)
 
     def next_url(self, now_ms: int) -> str | None:
-        """The request that has been due for longest, if any. Last reads go before all others."""
+        """The request that has been due for longest, if any.
+
+        Last reads go first, then their repetitions, and then all others.
+        """
         due = [
-            (now_ms < plan.last_read_ms, due_ms, plan.last_read_ms, url)
+            (now_ms < plan.last_read_ms, due_ms > plan.last_read_ms, due_ms, plan.last_read_ms, url)
             for url, plan in self._plans.items()
             if (due_ms := self._due_ms(url, plan)) <= now_ms
         ]

@@ -40,6 +40,12 @@ def test_a_failed_last_read_is_repeated():
     assert len(reads(planned(), LAST, has_failed=True)) == 5
 
 
+def test_repeated_reads_do_not_displace_the_last_reads_of_other_requests():
+    first_ms = LAST - 114 * 31_000
+    found = reads(planned(114, 30_000), first_ms - 600_000, step_ms=30_900, has_failed=True)
+    assert len({url for time_ms, url in found.items() if time_ms >= first_ms}) == 114
+
+
 def test_an_extension_has_a_last_read_of_its_own():
     reads(schedule := planned())
     schedule.plan({"0": [replace(FEED, extensions=1, next_ms=DEADLINE + HOUR)]})
