@@ -46,7 +46,7 @@ class FeedReporter(Service):
         self._requests: dict[str, dict[str, list[Feed]]] = {}  # the same by kind and URL
         self._readings: dict[int, FeedReading] = {}
         self._values: dict[int, ReportedValue] = {}  # they outlast a failed reading
-        self._published: set[int] = set()  # the feeds whose source has had a value
+        self._once_reported: set[int] = set()  # the feeds that have had this voter's report
         self._unreported = 0
 
     async def run(self) -> None:
@@ -70,7 +70,7 @@ class FeedReporter(Service):
         for number in self._pending.keys() - pending.keys():
             for known in (self._urls, self._readings, self._values):
                 known.pop(number, None)
-        self._published &= pending.keys()
+        self._once_reported &= pending.keys()
         self._pending, self._unreported = pending, 0
         self._plan([] if operator is None else list(pending.values()))
         if operator is not None:
@@ -120,7 +120,7 @@ class FeedReporter(Service):
 
     def _is_lost(self, feed: Feed) -> bool:
         """Whether a value has gone, which may also be an error that came with status 200."""
-        return feed.number in self._published and self._values[feed.number] == WITHDRAWN
+        return feed.number in self._once_reported and self._values.get(feed.number) == WITHDRAWN
 
     def _keep(self, number: int, reading: FeedReading) -> None:
         if number not in self._pending or reading == self._readings.get(number):
@@ -130,7 +130,6 @@ class FeedReporter(Service):
             self._values[number] = WITHDRAWN
         elif not reading.has_failed:
             self._values[number] = reading.value
-            self._published.add(number)
         write = log.warning if reading.has_failed else log.info
         write("feed_read", feed=number, **reading._asdict())
 
@@ -139,7 +138,10 @@ class FeedReporter(Service):
         news: list[tuple[int, ReportedValue]] = []
         for feed in self._due:
             reported: ReportedValue = feeds.reported[feed.number].get(operator, WITHDRAWN)
-            self._unreported += reported == WITHDRAWN
+            if reported == WITHDRAWN:
+                self._unreported += 1
+            else:
+                self._once_reported.add(feed.number)
             if (value := self._values.get(feed.number, reported)) != reported:
                 news.append((feed.number, value))
         if news:

@@ -79,7 +79,8 @@ def test_a_voter_withdraws_a_value_that_its_source_takes_back(monkeypatch):
             assert read_anew({"level": None}) == []
 
 
-def test_a_last_read_that_loses_the_value_is_repeated(monkeypatch):
+@pytest.mark.parametrize("is_restarted", [False, True], ids=["running", "restarted"])
+def test_a_last_read_that_loses_the_value_is_repeated(monkeypatch, is_restarted):
     """Some sources send their errors with status 200, and all voters read at that moment."""
     monkeypatch.setattr("outcry.features.feeds.service.sources.REQUEST_MS_MAX", 60_000)
 
@@ -95,7 +96,11 @@ def test_a_last_read_that_loses_the_value_is_repeated(monkeypatch):
             local.add_feed(node, kind="rivers", arguments=RIVER.arguments, deadline_ms=10**7)
             feeds = local.feeds_of(node)
             terms = feeds.table.find(1).terms
-            read_at(terms.at_ms, {"level": 2.5}, [25])
+            if is_restarted:  # the state has a report that this service has never read
+                read_at(terms.at_ms, Raw(500), [])
+                local.report(node, 1, 25)
+            else:
+                read_at(terms.at_ms, {"level": 2.5}, [25])
             read_at(terms.deadline_ms - schedule.MARGIN_MS_MAX, {"error": "try later"}, [])
             read_at(terms.deadline_ms - schedule.MARGIN_MS_MAX // 2, {"level": 2.5}, [25])
 
