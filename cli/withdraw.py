@@ -187,7 +187,7 @@ async def _send(
 async def _preview(
     options: TransferOptions, wallet: "Wallet", token: str, amount: str, evm: str
 ) -> None:
-    """Print how long a withdrawal would wait. Errors: `VaultStopped`."""
+    """Print how long a withdrawal would wait. Errors: `RefusedByNode`."""
     from outcry.client import text, units
 
     async with open_trader(options.node, wallet, evm, account=options.account) as trader:

@@ -289,7 +289,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
         The plan has `steps`, each with its `costs` and its loss of `privacy`, and the money that is
         `waiting`. `progress` works as in `notes.wallet`, also while the steps run.
 
-        Errors: `NotOwnAccounts`.
+        Errors: `NotOwnAccounts`; `RefusedByNode` (E420) if the exchange has ended.
         """
         from outcry.client.unwinding.running import Unwinding
 
@@ -308,7 +308,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
         `is_complete`. Set `receive_s` to wait up to that long until the chain has paid. After an
         error or a crash, call this again with a new plan: nothing is paid twice.
 
-        Errors: `NotOwnAccounts`.
+        Errors: `NotOwnAccounts`; `RefusedByNode` (E420) if the exchange has ended.
         """
         from outcry.client.unwinding.running import Unwinding
 

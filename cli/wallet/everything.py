@@ -9,7 +9,6 @@ import typer
 from outcry.cli.connect import as_trader, money_may_be_left, sending_may_end
 from outcry.cli.output import LINE_S, confirm, instant, print_json, progress, say
 from outcry.cli.wallet.other_chains import TransferOptions
-from outcry.cli.wallet.withdrawal_waits import check_vault_runs
 from outcry.primitives.amounts import COIN_DECIMALS, format_units
 from outcry.primitives.text.human_text import harmless
 
@@ -37,7 +36,6 @@ def withdraw_everything(options: TransferOptions, evm: str, *, receive: bool) ->
     """Show the plan, ask, carry it out, and name what is left. Errors: `WithdrawalIncomplete`."""
 
     async def work(trader: "Trader") -> "tuple[WithdrawalPlan, WithdrawalReport | None]":
-        await check_vault_runs(trader)
         plan = await _read_plan(trader)
         if options.dry_run:
             return plan, None

@@ -15,11 +15,11 @@ if TYPE_CHECKING:
 
 
 async def check_vault_runs(trader: "Trader") -> None:
-    """Refuse to promise a payment after the exchange has ended. Errors: `VaultStopped`."""
-    from outcry.node.faults import VaultStopped
+    """Refuse to promise a payment after the exchange has ended. Errors: `RefusedByNode`."""
+    from outcry.client.faults import vault_stopped
 
     if (await trader.status()).evm.stopped:
-        raise VaultStopped
+        raise vault_stopped()
 
 
 async def announce_wait(trader: "Trader", token: str, amount: str, *, yes: bool) -> int:

@@ -12,7 +12,13 @@ from typing import TYPE_CHECKING, Final
 from outcry import features
 from outcry.answers.holdings import HoldingRow
 from outcry.client.envelopes.submission import Submitter
-from outcry.client.faults import NOT_FOUND, ClientFault, NodeUnreachable, RefusedByNode
+from outcry.client.faults import (
+    NOT_FOUND,
+    ClientFault,
+    NodeUnreachable,
+    RefusedByNode,
+    vault_stopped,
+)
 from outcry.client.unwinding import accounts
 from outcry.client.unwinding.draft import NOTHING, Draft, Planner, Stage, Stages
 from outcry.client.unwinding.plans import TRANSIT, NotOwnAccounts, WithdrawalPlan
@@ -47,12 +53,14 @@ async def make_plan(trader: Trader, chosen: Sequence[Planner], progress: Stages)
     """Return the plan of some planners. One that fails becomes a wait.
 
     Its tasks leave out the payout, which is planned again once the amounts are known, unless only
-    the payout was `chosen`. Errors: `NotOwnAccounts`.
+    the payout was `chosen`. Errors: `NotOwnAccounts`, `RefusedByNode` after the end.
     """
     if trader.address != trader.wallet.account or trader._is_insisting:
         raise NotOwnAccounts("withdrawing everything covers all accounts of the wallet")
-    views = await _accounts(trader)
-    draft = Draft(trader, (await trader.status()).time_ms, progress)
+    views, status = await _accounts(trader), await trader.status()
+    if status.evm.stopped:
+        raise vault_stopped()
+    draft = Draft(trader, status.time_ms, progress)
     await _read_holdings(draft, views)
     if views:
         _choose_key(draft, views)

@@ -102,7 +102,8 @@ def test_a_withdrawal_of_a_dropped_rollup_block_is_shown_as_undone(outcry, tmp_p
         shown = outcry("wallet", "withdrawals", "--node", node.url, "--wallet", "owner.json")
         assert "undone" in shown.out
         assert "outcry exit" in shown.err
-        for words, option in product([LARGE, ("withdraw", "all")], ["--dry-run", "--yes"]):
+        attempts = product([LARGE, ("withdraw", "all")], ["--dry-run", "--yes"])
+        for words, option in [*attempts, (("account", "close", "--all"), "--yes")]:
             refused = outcry(*words, option, "--node", node.url, "--wallet", "owner.json")
             assert refused.code == 1
             assert refused.err.startswith("error E420"), "no wait is announced before it"

@@ -5,6 +5,7 @@ from playwright.sync_api import expect
 from outcry.client import Wallet
 from tests.page.browser import PHONE, WAIT_MS, serious_faults
 from tests.page.notes.test_private_money import import_key
+from tests.page.proven.test_proven_markets import falsify
 from tests.page.trading import press
 from tests.page.wallet import BrowserWallet
 from tests.people import person
@@ -34,3 +35,15 @@ def test_one_button_frees_all_that_the_command_would(node, cluster, sign_in):
         assert dialog.get_by_role("alert").all_inner_texts() == []
         expect(dialog.get_by_role("region", name="Has to wait")).to_contain_text("Escrow")
         assert [one.what for one in ann.plan_withdraw_all().steps if one.place != "transit"] == []
+
+
+def test_no_payment_is_promised_after_the_exchange_has_ended(node, cluster, sign_in):
+    wallet = BrowserWallet(cluster.layout)
+    with person.invested(node, person.bonds, wallet=Wallet.from_hex(wallet.secret)):
+        page = sign_in(wallet=wallet, path="#/portfolio")
+        falsify(page, "/v1/status", lambda body: body["evm"].update(stopped=True))
+        press(page, "Withdraw everything")
+        dialog = page.get_by_role("dialog")
+        expect(dialog).to_contain_text("outcry exit")
+        expect(dialog.get_by_role("button", name="Confirm and withdraw")).to_have_count(0)
+        page.unroute_all(behavior="ignoreErrors")

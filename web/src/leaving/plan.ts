@@ -6,6 +6,7 @@ import {
   isRefused,
   type OwnAccounts,
   type OwnerHoldings,
+  type Status,
   transfer,
   type WithdrawalWait,
 } from "@outcry/protocol";
@@ -41,13 +42,18 @@ const PLANNERS = [
 export async function makePlan(): Promise<Draft> {
   const owner = presentOwner();
   const path = `/v1/owners/${owner.account}`;
-  const [own, { holdings, expected, unread }] = await Promise.all([
+  const [own, { holdings, expected, unread }, { evm }] = await Promise.all([
     api.get<OwnAccounts>(`${path}/accounts`).catch((error) => {
       if (!isRefused(error, UNKNOWN_ACCOUNT)) throw error;
     }),
     api.get<OwnerHoldings>(`${path}/holdings`, { pnl_days: 0 }),
+    api.get<Status>("/v1/status"),
   ]);
   const draft = new Draft(owner, own?.accounts ?? [], holdings);
+  if (evm.stopped) {
+    draft.waits.push({ title: t("leaving.ended"), amounts: [], reason: t("leaving.ended.exit") });
+    return draft;
+  }
   const name = (reason: string) =>
     draft.waits.push({ title: t("leaving.unread"), amounts: [], reason });
   const orName = (work: Promise<void>) => work.catch((error) => name(explainFault(error)));
