@@ -112,6 +112,14 @@ def other_lender(_node, _ann, bob):
     bob.notes.wallet(bob.wallet).lend(2_000)
 
 
+def small_loan(_node, ann, _bob):
+    """A second loan, of 20 USD."""
+    private = ann.notes.wallet(ann.wallet)
+    private.open_position()
+    private.add_collateral("ETH", "0.1", position=2)
+    private.borrow(20, position=2)
+
+
 def keep_too_little_to_repay(ann):
     """Leave 50 USD beside the lent money, which is less than the debt of `loans`."""
     ann.notes.wallet(ann.wallet).withdraw("USD", "all", ann.address)

@@ -88,6 +88,23 @@ def test_lent_money_repays_a_loan_if_lenders_wait_only_while_the_plan_is_read(no
         assert report.is_complete, str((report.failed, report.left))
 
 
+@pytest.mark.parametrize("node", ["the only lender"], indirect=True)
+def test_lent_money_that_a_repayment_frees_is_redeemed_in_the_same_run(node):
+    with invested(node, person.notes, person.loans) as ann:
+        person.keep_too_little_to_repay(ann)
+        report = ann.withdraw_all()
+        assert report.is_complete, str((report.failed, report.left))
+
+
+@pytest.mark.parametrize("node", ["two loans"], indirect=True)
+def test_a_loan_that_the_account_covers_does_not_depend_on_a_redemption(node, monkeypatch):
+    with invested(node, person.notes, person.loans, person.other_lender, person.small_loan) as ann:
+        person.keep_too_little_to_repay(ann)
+        monkeypatch.setattr(Deals, "are_lenders_waiting", True)
+        ann.withdraw_all()
+        assert [one.number for one in ann.notes.wallet(ann.wallet).positions() if one.debt] == [1]
+
+
 def test_a_position_that_the_book_no_longer_takes_keeps_its_margin_and_stop_loss(node):
     makers = []
     with invested(node, person.positions, lambda _node, _ann, bob: makers.append(bob)) as ann:

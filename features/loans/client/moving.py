@@ -13,10 +13,11 @@ from outcry.client.wallet import Wallet
 from outcry.features.loans.rules.terms import loan_terms
 from outcry.features.loans.types.actions import Bid
 from outcry.features.loans.types.errors import NoLoans
-from outcry.features.loans.types.responses import LoansView
+from outcry.features.loans.types.responses import LoansView, PledgeView
 from outcry.features.notes.client.faults import NoPool
 from outcry.features.notes.client.moving import PlannedNotes, planned_notes, spend_all
 from outcry.features.notes.lib.changes import standard_parts
+from outcry.features.notes.lib.positions import OwnPosition
 from outcry.primitives.faults import Fault
 from outcry.primitives.notes import cover
 
@@ -86,44 +87,51 @@ class _Loans:
         self._lent = view.lenders.units_for(notes.units[view.shares])
 
     async def plan(self) -> None:
-        """Redeem first, which helps to repay. If lenders wait or the pool lacks the cash, redeem
-        last, unless a repayment needs that money."""
+        """Redeem first, which helps to repay. If lenders wait or the pool lacks the cash, that may
+        fail, so it comes after all repayments that do not need its money."""
         if self._lent <= self._cash and not self._view.are_lenders_waiting:
             self._plan_redemption()
         async with self._notes.wallet._looking() as wallet:
             positions = wallet.positions()
-        for one in positions:
-            slots = zip(self._view.pledges, one.now.pledges, strict=False)
-            held = [(asset, units) for asset, units in slots if units]
-            missing = one.now.debt and self._plan_repayment(one.number, one.now.debt)
-            if missing and self._lent:
-                self._plan_redemption()
-                missing = self._plan_repayment(one.number, one.now.debt)
-            if missing:
+        unpaid = [one for one in positions if self._plan_closing(one)]
+        for one in unpaid:
+            self._plan_redemption()
+            if missing := self._plan_closing(one):
                 symbol, amount = self._draft.amount(self._token, missing)
                 reason = f"it can be liquidated until it is repaid; deposit {amount} {symbol} first"
-                collateral = {asset.token: units for asset, units in held}
+                collateral = {asset.token: units for asset, units in self._collateral(one)}
                 self._draft.wait(0, "loan", f"collateral of loan {one.number}", collateral, reason)
-                continue
-            for asset, units in held:
-                self._plan_take_out(one.number, asset.token, units, asset.take_out_surcharge)
         self._plan_redemption()
+        if lent := self._lent:
+            reason = BELOW_FEE if lent <= self._fee else "until borrowers repay, or others lend"
+            self._draft.wait(0, "lending", "lent money", {self._token: lent}, reason)
+
+    def _collateral(self, position: OwnPosition) -> list[tuple[PledgeView, int]]:
+        slots = zip(self._view.pledges, position.now.pledges, strict=False)
+        return [(asset, units) for asset, units in slots if units]
+
+    def _plan_closing(self, position: OwnPosition) -> int:
+        """Repay a loan and take out its collateral, or return the units that are missing."""
+        number, debt = position.number, position.now.debt
+        if missing := debt and self._plan_repayment(number, debt):
+            return missing
+        for asset, units in self._collateral(position):
+            self._plan_take_out(number, asset.token, units, asset.take_out_surcharge)
+        return 0
 
     def _plan_redemption(self) -> None:
-        """Redeem what the pool has cash for, and name the rest. A second call plans nothing."""
-        draft, token, redeem = self._draft, self._token, self._notes.wallet.redeem
-        lent, self._lent = self._lent, 0
+        """Redeem as much of the lent money as the pool has cash for."""
+        draft, token, redeem, lent = self._draft, self._token, self._notes.wallet.redeem, self._lent
         units = lent if lent <= self._cash else self._cash - self._fee - 1  # shares round up
-        if units > self._fee:
-            send = partial(redeem, "all" if units == lent else draft.amount(token, units)[1])
-            run = partial(spend_all, send) if units == lent else send
-            what, costs = "redeem the lent money", {token: self._fee}
-            draft.add(0, "lending", what, run, {token: units}, costs=costs, privacy=_LINKED)
-            self._notes.gain(token, units - self._fee)
-            lent -= units
-        if lent:
-            reason = BELOW_FEE if lent <= self._fee else "until borrowers repay, or others lend"
-            draft.wait(0, "lending", "lent money", {token: lent}, reason)
+        if units <= self._fee:
+            return
+        send = partial(redeem, "all" if units == lent else draft.amount(token, units)[1])
+        run = partial(spend_all, send) if units == lent else send
+        what, costs = "redeem the lent money", {token: self._fee}
+        draft.add(0, "lending", what, run, {token: units}, costs=costs, privacy=_LINKED)
+        self._notes.gain(token, units - self._fee)
+        self._lent -= units
+        self._cash -= units
 
     def _plan_repayment(self, number: int, shares: int) -> int:
         """Repay from notes, and shield what they lack. Return the units that are still missing."""

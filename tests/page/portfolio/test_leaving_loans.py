@@ -16,6 +16,18 @@ from tests.people import person
 REPAY, REDEEM = "Repay loan", "Redeem the lent money"
 
 
+def private_plan(page, ann):
+    press(page, "Withdraw everything")
+    dialog = page.get_by_role("dialog")
+    press(dialog, "Include them")
+    import_key(dialog, ann)
+    return dialog
+
+
+def expect_order(dialog, *steps):
+    expect(dialog).to_contain_text(re.compile(".*".join(steps), re.DOTALL), timeout=4 * WAIT_MS)
+
+
 @pytest.mark.parametrize("has_cash", [True, False], ids=["with cash", "without"])
 def test_while_lenders_wait_a_redemption_comes_first_only_if_the_repayment_needs_it(
     node, cluster, sign_in, monkeypatch, has_cash
@@ -26,11 +38,18 @@ def test_while_lenders_wait_a_redemption_comes_first_only_if_the_repayment_needs
         if not has_cash:
             person.keep_too_little_to_repay(ann)
         monkeypatch.setattr(Deals, "are_lenders_waiting", True)
-        page = sign_in(wallet=wallet, path="#/portfolio")
-        press(page, "Withdraw everything")
-        dialog = page.get_by_role("dialog")
-        press(dialog, "Include them")
-        import_key(dialog, ann)
-        steps = f"{REPAY}.*{REDEEM}" if has_cash else f"{REDEEM}.*{REPAY}"
-        expect(dialog).to_contain_text(re.compile(steps, re.DOTALL), timeout=4 * WAIT_MS)
+        dialog = private_plan(sign_in(wallet=wallet, path="#/portfolio"), ann)
+        expect_order(dialog, *((REPAY, REDEEM) if has_cash else (REDEEM, REPAY)))
         expect(dialog).not_to_contain_text("until it is repaid")
+
+
+def test_a_loan_that_the_account_covers_is_repaid_before_a_redemption_that_may_fail(
+    node, cluster, sign_in, monkeypatch
+):
+    wallet = BrowserWallet(cluster.layout)
+    parts = person.notes, person.loans, person.other_lender, person.small_loan
+    with person.invested(node, *parts, wallet=Wallet.from_hex(wallet.secret)) as ann:
+        person.keep_too_little_to_repay(ann)
+        monkeypatch.setattr(Deals, "are_lenders_waiting", True)
+        dialog = private_plan(sign_in(wallet=wallet, path="#/portfolio"), ann)
+        expect_order(dialog, f"{REPAY} 2", REDEEM, f"{REPAY} 1")

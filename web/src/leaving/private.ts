@@ -82,8 +82,8 @@ class PrivatePlan {
   }
 
   /**
-   * Redeems first, which helps to repay. If lenders wait or the pool lacks the cash, it redeems
-   * last, unless a repayment needs that money.
+   * Redeems first, which helps to repay. If lenders wait or the pool lacks the cash, that may fail,
+   * so it comes after all repayments that do not need its money.
    */
   loans({ lenders, pledges, token: lentToken, are_lenders_waiting }: LoansView): void {
     const token = Number(lentToken);
@@ -99,21 +99,30 @@ class PrivatePlan {
       lent = 0n;
     };
     if (!are_lenders_waiting) redeem();
-    for (const { number: position, debt, pledges: posted } of this.#scan.positions) {
+    const owing = (debt: bigint) => ({ token, units: owedUnits(debt, BigInt(lenders.index)) });
+    const isShort = (debt: bigint) => debt > 0n && this.#funding(owing(debt)).missing > 0n;
+    const close = ({ number: position, debt, pledges: posted }: Scan["positions"][number]) => {
       const collateral = pledges.map((one, slot) => ({
         token: Number(one.token),
         units: posted[slot] ?? 0n,
       }));
-      const owed = { token, units: owedUnits(debt, BigInt(lenders.index)) };
-      if (debt && this.#funding(owed).missing > 0n) redeem();
-      if (debt && !this.#repay(position, debt, owed, collateral)) continue;
-      cash += owed.units;
+      if (debt && !this.#repay(position, debt, owing(debt), collateral)) return;
+      cash += owing(debt).units;
       for (const [slot, one] of collateral.entries()) {
         if (!one.units) continue;
         const title = t("leaving.collateral", { symbol: tokenOf(one.token).symbol, position });
         const order: Order = { kind: "takeOut", token: one.token, size: one.units, position, slot };
         this.#receive(title, order, [one], this.#fee(one.token));
       }
+    };
+    const unpaid = [];
+    for (const position of this.#scan.positions) {
+      if (isShort(position.debt)) unpaid.push(position);
+      else close(position);
+    }
+    for (const position of unpaid) {
+      redeem();
+      close(position);
     }
     redeem();
     if (lent) this.#draft.waits.push({ title, amounts, reason: t("leaving.lent.out") });
