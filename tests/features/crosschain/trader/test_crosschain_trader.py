@@ -175,7 +175,8 @@ async def test_a_bond_beyond_the_balance_names_what_to_deposit(maker):
 )
 async def test_an_unusable_record_stops_a_swap(user, maker, tmp_path, method, token, money):
     def interrupt(swap):
-        if swap.state == "confirmed":
+        # The solver may end a confirmed withdrawal before the trader looks again.
+        if swap.state == ("confirmed" if method == "deposit" else "paid"):
             raise InterruptedError
 
     user.client.wallet.save(tmp_path / "wallet", "secret", light=True)
