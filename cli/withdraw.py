@@ -28,7 +28,7 @@ from outcry.cli.wallet.other_chains import (
     check_for_vault,
     swap_with_chain,
 )
-from outcry.cli.wallet.withdrawal_waits import announce_wait, check_vault_runs, preview_lines
+from outcry.cli.wallet.withdrawal_waits import announce_wait, preview_lines
 from outcry.cli.whole_balance import free_amount, free_units, is_all, left_behind
 
 if TYPE_CHECKING:
@@ -156,7 +156,9 @@ async def _send(
     another: bool,
 ) -> dict[str, Any]:
     """Make or resume one withdrawal from the vault, and return what to report of it."""
-    await check_vault_runs(trader)
+    from outcry.client.evm.payable import check_vault_runs
+
+    check_vault_runs(await trader.status())
     none_waits = receive and not (await trader.account(trader.address)).waiting_withdrawals
     before = await trader.withdrawals(later=True) if receive else []
     units = await free_amount(trader, token, amount)
@@ -189,9 +191,10 @@ async def _preview(
 ) -> None:
     """Print how long a withdrawal would wait. Errors: `RefusedByNode`."""
     from outcry.client import text, units
+    from outcry.client.evm.payable import check_vault_runs
 
     async with open_trader(options.node, wallet, evm, account=options.account) as trader:
-        await check_vault_runs(trader)
+        check_vault_runs(await trader.status())
         amount = await free_amount(trader, token, amount)
         wait = await trader.withdrawal_wait(token, amount)
         free, parameters = await free_units(trader, token)

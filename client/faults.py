@@ -83,12 +83,6 @@ class RefusedByNode(ClientFault, code="E441"):
         self.retry_after_s = 0.0  # how long the node asks to wait
 
 
-def vault_stopped() -> RefusedByNode:
-    """A node's refusal after the end of the exchange, for a client that has read it in a status."""
-    message = "the vault has stopped, and pays no new withdrawals"
-    return RefusedByNode("E420", message, "take your money out with: outcry exit", 410)
-
-
 class OrderRejected(RefusedByNode, code="E423"):
     """An action was rejected at execution, for the reason that its code names.
 

@@ -14,14 +14,6 @@ if TYPE_CHECKING:
     from outcry.exchange.types.genesis import Token
 
 
-async def check_vault_runs(trader: "Trader") -> None:
-    """Refuse to promise a payment after the exchange has ended. Errors: `RefusedByNode`."""
-    from outcry.client.faults import vault_stopped
-
-    if (await trader.status()).evm.stopped:
-        raise vault_stopped()
-
-
 async def announce_wait(trader: "Trader", token: str, amount: str, *, yes: bool) -> int:
     """Warn if a withdrawal would wait longer than usual, and return that delay in milliseconds.
 

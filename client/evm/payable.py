@@ -7,7 +7,7 @@ import trio
 
 from outcry.answers.node import EvmView, UnpayableToken
 from outcry.client.evm.chain import Chain
-from outcry.client.faults import ChainRefused, ClientFault, TokenUnpayable
+from outcry.client.faults import ChainRefused, ClientFault, RefusedByNode, TokenUnpayable
 from outcry.client.logs import get_logger
 from outcry.client.views import Status
 from outcry.exchange.types.actions import Withdraw
@@ -27,6 +27,13 @@ def alarm_warning(vault: EvmView) -> str:
         f"validators have raised an alarm against rollup block {vault.guard.extended_rollup}, so "
         "large withdrawals wait and the exchange may end; deposit after the alarm if you can"
     )
+
+
+def check_vault_runs(status: Status) -> None:
+    """Refuse, as a node would, to promise a payment after the end. Errors: `RefusedByNode`."""
+    if status.evm.stopped:
+        message = "the vault has stopped, and pays no new withdrawals"
+        raise RefusedByNode("E420", message, "take your money out with: outcry exit", 410)
 
 
 async def check_deposit(

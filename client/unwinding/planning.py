@@ -12,13 +12,8 @@ from typing import TYPE_CHECKING, Final
 from outcry import features
 from outcry.answers.holdings import HoldingRow
 from outcry.client.envelopes.submission import Submitter
-from outcry.client.faults import (
-    NOT_FOUND,
-    ClientFault,
-    NodeUnreachable,
-    RefusedByNode,
-    vault_stopped,
-)
+from outcry.client.evm.payable import check_vault_runs
+from outcry.client.faults import NOT_FOUND, ClientFault, NodeUnreachable, RefusedByNode
 from outcry.client.unwinding import accounts
 from outcry.client.unwinding.draft import NOTHING, Draft, Planner, Stage, Stages
 from outcry.client.unwinding.plans import TRANSIT, NotOwnAccounts, WithdrawalPlan
@@ -58,8 +53,7 @@ async def make_plan(trader: Trader, chosen: Sequence[Planner], progress: Stages)
     if trader.address != trader.wallet.account or trader._is_insisting:
         raise NotOwnAccounts("withdrawing everything covers all accounts of the wallet")
     views, status = await _accounts(trader), await trader.status()
-    if status.evm.stopped:
-        raise vault_stopped()
+    check_vault_runs(status)
     draft = Draft(trader, status.time_ms, progress)
     await _read_holdings(draft, views)
     if views:
