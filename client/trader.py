@@ -305,8 +305,9 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
         """Carry out a plan from `plan_withdraw_all`, or a new one, and withdraw all that is free.
 
         A step that fails does not stop the others, so check the report's `failed`, `left` and
-        `is_complete`. Set `receive_s` to wait up to that long until the chain has paid. After an
-        error or a crash, call this again with a new plan: nothing is paid twice.
+        `is_complete`. Set `receive_s` to wait up to that long until the chain has paid. The notes
+        of an error name the steps before it. After an error or a crash, call this again with a new
+        plan: nothing is paid twice.
 
         Errors: `NotOwnAccounts`; `RefusedByNode` (E420) if the exchange has ended.
         """

@@ -62,7 +62,20 @@ class Unwinding:
         return self._failed
 
     async def withdraw(self, plan: WithdrawalPlan, receive_s: float) -> WithdrawalReport:
-        """Carry out a plan, withdraw what is free then, and wait up to `receive_s` for that."""
+        """Carry out a plan, withdraw what is free then, and wait up to `receive_s` for that.
+
+        An error that ends the run has the steps so far as its notes.
+        """
+        try:
+            return await self._withdraw(plan, receive_s)
+        except Fault as fault:
+            for step in self._done:
+                fault.add_note(f"executed: {step.what}")
+            for one in self._failed:
+                fault.add_note(f"failed with {one.code}: {one.step.what}")
+            raise
+
+    async def _withdraw(self, plan: WithdrawalPlan, receive_s: float) -> WithdrawalReport:
         await self.carry_out(plan)
         payout = [one for one in planners() if one.stage is Stage.PAYOUT]
         rollup, earlier = (await self._trader.status()).rollup, len(self._done)

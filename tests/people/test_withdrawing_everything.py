@@ -7,6 +7,7 @@ import pytest
 
 from outcry.client import NodeUnreachable, RefusedByNode, Scope, Trader
 from outcry.client.transport.http import Nodes
+from outcry.client.unwinding import planning
 from outcry.client.unwinding.planning import NO_STEP, UNREAD
 from outcry.client.unwinding.plans import (
     TRANSIT,
@@ -176,6 +177,17 @@ def test_a_part_that_cannot_be_read_is_named_and_stops_no_other(node, monkeypatc
         report = ann.withdraw_all()
         assert UNREAD in [one.place for one in report.left.waiting]
         assert (report.is_complete, places(ann)) == (False, {"orders"})
+
+
+def test_an_error_that_ends_the_run_names_the_steps_so_far(node, monkeypatch):
+    with invested(node, person.orders) as ann:
+        plan = ann.plan_withdraw_all()
+        monkeypatch.setattr(planning, "_accounts", unreachable)
+        with pytest.raises(NodeUnreachable) as raised:
+            ann.withdraw_all(plan)
+        executed = [one.what for one in plan.steps if one.place == "orders"]
+        assert executed
+        assert {f"executed: {what}" for what in executed} <= set(raised.value.__notes__)
 
 
 def test_closing_revokes_the_key_only_once_the_proven_ledger_is_empty(node, run, monkeypatch):
