@@ -93,7 +93,10 @@ class _Loans:
             self._plan_redemption()
         async with self._notes.wallet._looking() as wallet:
             positions = wallet.positions()
-        unpaid = [one for one in positions if self._plan_closing(one)]
+        unpaid = []
+        for one in positions:
+            if self._plan_closing(one):
+                unpaid.append(one)
         for one in unpaid:
             self._plan_redemption()
             if missing := self._plan_closing(one):

@@ -37,6 +37,8 @@ const SHIELDED_POLL_MS = 500;
 const SHIELDED_POLLS_MAX = 120; // then the repayment fails
 const REPEATABLE = ["redeem", "redeemShares", "repay", "takeOut"];
 
+type Position = Scan["positions"][number];
+
 export async function privateMoney(draft: Draft): Promise<void> {
   const holdings = unlocked.peek();
   if (!holdings) return;
@@ -47,6 +49,10 @@ export async function privateMoney(draft: Draft): Promise<void> {
     plan.loans(await queries.loans.loans(api));
   }
   plan.notes();
+}
+
+function debtOf({ token, lenders }: LoansView, { debt }: Position): Amount {
+  return { token: Number(token), units: owedUnits(debt, BigInt(lenders.index)) };
 }
 
 class PrivatePlan {
@@ -85,47 +91,23 @@ class PrivatePlan {
    * Redeems first, which helps to repay. If lenders wait or the pool lacks the cash, that may fail,
    * so it comes after all repayments that do not need its money.
    */
-  loans({ lenders, pledges, token: lentToken, are_lenders_waiting }: LoansView): void {
-    const token = Number(lentToken);
-    const units =
-      (unitsOf(this.#held, LENDERS_SHARES) * BigInt(lenders.value)) /
-      (BigInt(lenders.supply) || 1n);
-    const [title, amounts] = [t("leaving.lent"), [{ token, units }]];
-    const order: Order = { kind: "redeem", token: LENDERS_SHARES, size: ALL, feeToken: token };
-    let [lent, cash] = [units, BigInt(lenders.cash)];
-    const redeem = () => {
-      if (!lent || lent > cash) return;
-      this.#receive(title, order, amounts, this.#fee(token));
-      lent = 0n;
-    };
-    if (!are_lenders_waiting) redeem();
-    const owing = (debt: bigint) => ({ token, units: owedUnits(debt, BigInt(lenders.index)) });
-    const isShort = (debt: bigint) => debt > 0n && this.#funding(owing(debt)).missing > 0n;
-    const close = ({ number: position, debt, pledges: posted }: Scan["positions"][number]) => {
-      const collateral = pledges.map((one, slot) => ({
-        token: Number(one.token),
-        units: posted[slot] ?? 0n,
-      }));
-      if (debt && !this.#repay(position, debt, owing(debt), collateral)) return;
-      cash += owing(debt).units;
-      for (const [slot, one] of collateral.entries()) {
-        if (!one.units) continue;
-        const title = t("leaving.collateral", { symbol: tokenOf(one.token).symbol, position });
-        const order: Order = { kind: "takeOut", token: one.token, size: one.units, position, slot };
-        this.#receive(title, order, [one], this.#fee(one.token));
-      }
-    };
+  loans(view: LoansView): void {
+    let cash = BigInt(view.lenders.cash);
+    if (!view.are_lenders_waiting) this.#redeem(view, cash);
     const unpaid = [];
     for (const position of this.#scan.positions) {
-      if (isShort(position.debt)) unpaid.push(position);
-      else close(position);
+      const isShort = position.debt > 0n && this.#funding(debtOf(view, position)).missing > 0n;
+      if (isShort) unpaid.push(position);
+      else cash += this.#close(view, position);
     }
     for (const position of unpaid) {
-      redeem();
-      close(position);
+      this.#redeem(view, cash);
+      cash += this.#close(view, position);
     }
-    redeem();
-    if (lent) this.#draft.waits.push({ title, amounts, reason: t("leaving.lent.out") });
+    this.#redeem(view, cash);
+    const [title, lent] = [t("leaving.lent"), this.#lent(view)];
+    if (!lent.units) return;
+    this.#draft.waits.push({ title, amounts: [lent], reason: t("leaving.lent.out") });
   }
 
   notes(): void {
@@ -156,6 +138,39 @@ class PrivatePlan {
       this.#add({ title, amounts: [leaving], costs: [fee], pays: token, run });
       free.push(leaving);
     }
+  }
+
+  /** The worth of the lenders' shares that no step so far redeems. */
+  #lent({ lenders, token }: LoansView): Amount {
+    const shares = unitsOf(this.#held, LENDERS_SHARES);
+    const units = (shares * BigInt(lenders.value)) / (BigInt(lenders.supply) || 1n);
+    return { token: Number(token), units };
+  }
+
+  /** Plans to redeem all lent money, if the pool's `cash` covers it. */
+  #redeem(view: LoansView, cash: bigint): void {
+    const lent = this.#lent(view);
+    if (!lent.units || lent.units > cash) return;
+    const order: Order = { kind: "redeem", token: LENDERS_SHARES, size: ALL, feeToken: lent.token };
+    this.#receive(t("leaving.lent"), order, [lent], this.#fee(lent.token));
+    this.#held.push({ token: LENDERS_SHARES, units: -unitsOf(this.#held, LENDERS_SHARES) });
+  }
+
+  /** Plans to repay a loan and take out its collateral, and returns the units that are repaid. */
+  #close(view: LoansView, loan: Position): bigint {
+    const [{ number: position, debt }, repaid] = [loan, debtOf(view, loan)];
+    const collateral = view.pledges.map((one, slot) => ({
+      token: Number(one.token),
+      units: loan.pledges[slot] ?? 0n,
+    }));
+    if (debt && !this.#repay(position, debt, repaid, collateral)) return 0n;
+    for (const [slot, one] of collateral.entries()) {
+      if (!one.units) continue;
+      const title = t("leaving.collateral", { symbol: tokenOf(one.token).symbol, position });
+      const order: Order = { kind: "takeOut", token: one.token, size: one.units, position, slot };
+      this.#receive(title, order, [one], this.#fee(one.token));
+    }
+    return repaid.units;
   }
 
   /** What a repayment needs in notes, what the notes lack, and what the account lacks for that. */
