@@ -49,6 +49,16 @@ def open_browser(*switches):
         )
 
 
+def falsify(page, path, change):
+    """Have the node's answers changed, until `page.unroute_all`."""
+
+    def answer(route):
+        change(body := route.fetch().json())
+        route.fulfill(json=body)
+
+    page.route(lambda url: url.partition("?")[0].endswith(path), answer)
+
+
 def serious_faults(page):
     """What axe-core finds serious or critical in the page as it is now, a line each."""
     page.evaluate(AXE.read_text())

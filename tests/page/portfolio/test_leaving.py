@@ -3,9 +3,8 @@
 from playwright.sync_api import expect
 
 from outcry.client import Wallet
-from tests.page.browser import PHONE, WAIT_MS, serious_faults
+from tests.page.browser import PHONE, WAIT_MS, falsify, serious_faults
 from tests.page.notes.test_private_money import import_key
-from tests.page.proven.test_proven_markets import falsify
 from tests.page.trading import press
 from tests.page.wallet import BrowserWallet
 from tests.people import person

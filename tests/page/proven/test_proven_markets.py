@@ -21,7 +21,7 @@ from outcry.features.proven.types.terms import BLOCK_S_MAX
 from outcry.features.states.types.blocks import AGE_S_MAX
 from outcry.features.states.types.keys import development_state_keys
 from outcry.testing import local_node
-from tests.page.browser import DESKTOP, PHONE, serious_faults
+from tests.page.browser import DESKTOP, PHONE, falsify, serious_faults
 from tests.page.test_money import ROLLUP_MS
 from tests.page.test_pages import fits
 from tests.page.trading import Form, cell, fact, open_view, press, rows, show
@@ -77,16 +77,6 @@ def open_move(page):
 def expect_free(page, ledger, symbol, amount):
     show(page, "Balances")
     expect(cell(rows(page, f"{ledger} ledger", symbol), "Free")).to_have_text(amount)
-
-
-def falsify(page, path, change):
-    """Have the node's answers changed, until `page.unroute_all`."""
-
-    def answer(route):
-        change(body := route.fetch().json())
-        route.fulfill(json=body)
-
-    page.route(lambda url: url.partition("?")[0].endswith(path), answer)
 
 
 def first_version(wallet):
