@@ -27,6 +27,11 @@ class _Plan(NamedTuple):
     pause_ms: int
     retry_ms: int
 
+    def rank(self, due_ms: int, now_ms: int) -> tuple[bool, bool, int, int]:
+        """Sorts last reads first, then their repetitions. A first read may also be the last."""
+        is_repetition = due_ms > max(self.last_read_ms, self.at_ms)
+        return now_ms < self.last_read_ms, is_repetition, due_ms, self.last_read_ms
+
 
 class _Read(NamedTuple):
     time_ms: int
@@ -50,12 +55,9 @@ class ReadSchedule:
             self._plans[url] = plan._replace(last_read_ms=free_ms)
 
     def next_url(self, now_ms: int) -> str | None:
-        """The request that has been due for longest, if any.
-
-        Last reads go first, then their repetitions, and then all others.
-        """
+        """Of the most urgent requests, the one that has been due for longest, if any."""
         due = [
-            (now_ms < plan.last_read_ms, due_ms > plan.last_read_ms, due_ms, plan.last_read_ms, url)
+            (plan.rank(due_ms, now_ms), url)
             for url, plan in self._plans.items()
             if (due_ms := self._due_ms(url, plan)) <= now_ms
         ]

@@ -46,6 +46,18 @@ def test_repeated_reads_do_not_displace_the_last_reads_of_other_requests():
     assert len({url for time_ms, url in found.items() if time_ms >= first_ms}) == 114
 
 
+def test_a_first_read_that_is_also_the_last_goes_before_those_of_later_deadlines():
+    """The later deadlines push the last reads of the short feeds before their time."""
+    short = Feed(1, replace(RIVER, at_ms=DEADLINE - HOUR), DEADLINE)
+    later = Feed(2, replace(RIVER, deadline_ms=DEADLINE + 600_000), DEADLINE + 600_000)
+    feeds = {f"later {url}": [later] for url in range(114)}
+    schedule = ReadSchedule(30_000)
+    schedule.plan(feeds)
+    reads(schedule, AT, DEADLINE - HOUR, 30_900)
+    schedule.plan(feeds | (new := {f"short {url}": [short] for url in range(20)}))
+    assert set(new) <= set(reads(schedule, DEADLINE - HOUR, step_ms=30_900).values())
+
+
 def test_an_extension_has_a_last_read_of_its_own():
     reads(schedule := planned())
     schedule.plan({"0": [replace(FEED, extensions=1, next_ms=DEADLINE + HOUR)]})
