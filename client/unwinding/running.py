@@ -31,6 +31,10 @@ def _silent(*_: object) -> None:
     """Report no progress."""
 
 
+def _title(step: PlannedStep) -> str:
+    return f"{step.what} (subaccount {step.subaccount})" if step.subaccount else step.what
+
+
 class Unwinding:
     """One run for the accounts of a trader's wallet."""
 
@@ -55,9 +59,8 @@ class Unwinding:
         """Run the steps of a plan up to its payout, and return all that have failed so far."""
         total = len(self._done) + len(self._failed) + len(plan.steps)
         for task in plan._tasks:
-            step, number = task.step, len(self._done) + len(self._failed) + 1
-            where = f" (subaccount {step.subaccount})" if step.subaccount else ""
-            self._on_step(f"step {number} of {total}: {step.what}{where}")
+            number = len(self._done) + len(self._failed) + 1
+            self._on_step(f"step {number} of {total}: {_title(task.step)}")
             await self._attempt(task)
         return self._failed
 
@@ -70,9 +73,9 @@ class Unwinding:
             return await self._withdraw(plan, receive_s)
         except Fault as fault:
             for step in self._done:
-                fault.add_note(f"executed: {step.what}")
+                fault.add_note(f"executed: {_title(step)}")
             for one in self._failed:
-                fault.add_note(f"failed with {one.code}: {one.step.what}")
+                fault.add_note(f"failed with {one.code}: {_title(one.step)}")
             raise
 
     async def _withdraw(self, plan: WithdrawalPlan, receive_s: float) -> WithdrawalReport:
