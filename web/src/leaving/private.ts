@@ -55,6 +55,12 @@ function debtOf({ token, lenders }: LoansView, { debt }: Position): Amount {
   return { token: Number(token), units: owedUnits(debt, BigInt(lenders.index)) };
 }
 
+/** The lenders' shares that are worth at most `units` now. */
+async function sharesWorth(units: bigint): Promise<bigint> {
+  const { value, supply } = (await queries.loans.loans(api)).lenders;
+  return (units * BigInt(supply)) / (BigInt(value) || 1n);
+}
+
 class PrivatePlan {
   readonly #draft: Draft;
   readonly #holdings: Holdings;
@@ -64,6 +70,9 @@ class PrivatePlan {
   readonly #held: Amount[];
   /** What they bring into the pool, which raises what may leave it today. */
   readonly #inflow: Amount[] = [];
+  /** The wallet's lent money, and what lenders can redeem, after the steps so far. */
+  #lent = 0n;
+  #cash = 0n;
 
   constructor(draft: Draft, holdings: Holdings, scan: Scan, pool: PoolView) {
     [this.#draft, this.#holdings, this.#scan, this.#pool] = [draft, holdings, scan, pool];
@@ -82,7 +91,8 @@ class PrivatePlan {
       ];
       const feeToken = worth.quote > this.#fee(fund.quote).units ? fund.quote : fund.base;
       const order: Order = { kind: "redeemShares", token: fund.fund, size: ALL, feeToken };
-      this.#receive(t("leaving.shares", { fund: fund.fund }), order, amounts, this.#fee(feeToken));
+      const title = t("leaving.shares", { fund: fund.fund });
+      this.#receive(title, () => this.#spend(order), amounts, this.#fee(feeToken));
       this.#inflow.push(...amounts);
     }
   }
@@ -92,22 +102,25 @@ class PrivatePlan {
    * so it comes after all repayments that do not need its money.
    */
   loans(view: LoansView): void {
-    let cash = BigInt(view.lenders.cash);
-    if (!view.are_lenders_waiting) this.#redeem(view, cash);
+    const { value, supply, cash } = view.lenders;
+    this.#lent = (unitsOf(this.#held, LENDERS_SHARES) * BigInt(value)) / (BigInt(supply) || 1n);
+    this.#cash = BigInt(cash);
+    const token = Number(view.token);
+    if (this.#lent <= this.#cash && !view.are_lenders_waiting) this.#redeem(token);
     const unpaid = [];
     for (const position of this.#scan.positions) {
       const isShort = position.debt > 0n && this.#funding(debtOf(view, position)).missing > 0n;
       if (isShort) unpaid.push(position);
-      else cash += this.#close(view, position);
+      else this.#close(view, position);
     }
     for (const position of unpaid) {
-      this.#redeem(view, cash);
-      cash += this.#close(view, position);
+      this.#redeem(token);
+      this.#close(view, position);
     }
-    this.#redeem(view, cash);
-    const [title, lent] = [t("leaving.lent"), this.#lent(view)];
-    if (!lent.units) return;
-    this.#draft.waits.push({ title, amounts: [lent], reason: t("leaving.lent.out") });
+    this.#redeem(token);
+    if (!this.#lent) return;
+    const amounts = [{ token, units: this.#lent }];
+    this.#draft.waits.push({ title: t("leaving.lent"), amounts, reason: t("leaving.lent.out") });
   }
 
   notes(): void {
@@ -140,37 +153,35 @@ class PrivatePlan {
     }
   }
 
-  /** The worth of the lenders' shares that no step so far redeems. */
-  #lent({ lenders, token }: LoansView): Amount {
-    const shares = unitsOf(this.#held, LENDERS_SHARES);
-    const units = (shares * BigInt(lenders.value)) / (BigInt(lenders.supply) || 1n);
-    return { token: Number(token), units };
+  /** Plans to redeem as much of the lent money as the pool has cash for. */
+  #redeem(token: number): void {
+    const [fee, isAll] = [this.#fee(token), this.#lent <= this.#cash];
+    const units = isAll ? this.#lent : this.#cash - fee.units;
+    if (units <= (isAll ? 0n : fee.units)) return;
+    const run = async () => {
+      const size = isAll ? ALL : await sharesWorth(units);
+      await this.#spend({ kind: "redeem", token: LENDERS_SHARES, size, feeToken: token });
+    };
+    this.#receive(t("leaving.lent"), run, [{ token, units }], fee);
+    this.#lent -= units;
+    this.#cash -= units;
   }
 
-  /** Plans to redeem all lent money, if the pool's `cash` covers it. */
-  #redeem(view: LoansView, cash: bigint): void {
-    const lent = this.#lent(view);
-    if (!lent.units || lent.units > cash) return;
-    const order: Order = { kind: "redeem", token: LENDERS_SHARES, size: ALL, feeToken: lent.token };
-    this.#receive(t("leaving.lent"), order, [lent], this.#fee(lent.token));
-    this.#held.push({ token: LENDERS_SHARES, units: -unitsOf(this.#held, LENDERS_SHARES) });
-  }
-
-  /** Plans to repay a loan and take out its collateral, and returns the units that are repaid. */
-  #close(view: LoansView, loan: Position): bigint {
+  /** Plans to repay a loan and take out its collateral. */
+  #close(view: LoansView, loan: Position): void {
     const [{ number: position, debt }, repaid] = [loan, debtOf(view, loan)];
     const collateral = view.pledges.map((one, slot) => ({
       token: Number(one.token),
       units: loan.pledges[slot] ?? 0n,
     }));
-    if (debt && !this.#repay(position, debt, repaid, collateral)) return 0n;
+    if (debt && !this.#repay(position, debt, repaid, collateral)) return;
+    this.#cash += repaid.units;
     for (const [slot, one] of collateral.entries()) {
       if (!one.units) continue;
       const title = t("leaving.collateral", { symbol: tokenOf(one.token).symbol, position });
       const order: Order = { kind: "takeOut", token: one.token, size: one.units, position, slot };
-      this.#receive(title, order, [one], this.#fee(one.token));
+      this.#receive(title, () => this.#spend(order), [one], this.#fee(one.token));
     }
-    return repaid.units;
   }
 
   /** What a repayment needs in notes, what the notes lack, and what the account lacks for that. */
@@ -192,7 +203,7 @@ class PrivatePlan {
       return false;
     }
     if (short.units > 0n) {
-      draft.free.push(negated(short));
+      draft.free.push(negated(short), negated(this.#fee(token)));
       this.#held.push(short);
       this.#inflow.push(short);
     }
@@ -216,10 +227,10 @@ class PrivatePlan {
     }
   }
 
-  /** Plans an order that makes notes of `amounts`. */
-  #receive(title: string, order: Order, amounts: Amount[], fee: Amount): void {
+  /** Plans a step that makes notes of `amounts`. */
+  #receive(title: string, run: Step["run"], amounts: Amount[], fee: Amount): void {
     if (this.#isDust(title, amounts, fee)) return;
-    this.#add({ title, amounts, costs: [fee], run: () => this.#spend(order) });
+    this.#add({ title, amounts, costs: [fee], run });
     this.#held.push(...amounts, negated(fee));
   }
 
