@@ -1,6 +1,7 @@
 """The networks that released versions of Outcry have stored, one folder for each version."""
 
 import json
+import re
 import shutil
 import tarfile
 from dataclasses import dataclass
@@ -67,4 +68,13 @@ def unpack(release: str, to: Path, name: str = "network") -> StoredNetwork:
     with tarfile.open(HERE / release / f"{name}.tar.xz") as archive:
         archive.extraction_filter = getattr(tarfile, "data_filter", None)  # not in Debian 12's
         archive.extractall(to)
+    _forget_ports(to / "network" / "cluster.json")
     return StoredNetwork(release, to)
+
+
+def _forget_ports(file: Path) -> None:
+    """Have the network take free ports: another test may have reserved the stored ones."""
+    state = json.loads(re.sub(r"(127\.0\.0\.1(?::|/tcp/))\d+", r"\g<1>0", file.read_text()))
+    if "chain_ports" in state:
+        state["chain_ports"] = [0] * len(state["chain_ports"])
+    file.write_text(json.dumps(state))

@@ -197,3 +197,14 @@ def test_an_older_network_goes_on_and_starts_again_with_its_converted_files(
         trio.run(place_an_order, stored, up["nodes"][1])
     if release == FIRST_RELEASE:
         assert '"file": "journal.db"' in (stored.node("v0") / "node.log").read_text()
+
+
+@pytest.mark.process
+@pytest.mark.long
+def test_two_copies_of_a_stored_network_get_different_ports(tmp_path: Path) -> None:
+    folders = [unpack(FIRST_RELEASE, tmp_path / name).folder / "network" for name in "ab"]
+    with Cluster(folders[0]) as one, Cluster(folders[1]) as other:
+        one.prepare(Plan())
+        other.prepare(Plan())
+        nodes = [*one.state.nodes, *other.state.nodes]
+        assert len({node.api for node in nodes}) == len({node.p2p for node in nodes}) == len(nodes)
