@@ -224,7 +224,7 @@ def test_a_unit_that_begins_with_a_shortcut_leaves_the_side(page):
     expect(form.send).to_contain_text(re.compile("Buy|Long"))
 
 
-def test_limits_follow_the_mark_and_name_a_halt(cluster, mark, page):
+def test_limits_follow_the_mark_and_name_a_halt(cluster, mark, page, version):
     """It is the last one, because it leaves the market halted."""
     form, position, dialog = Form(page), rows(page, "Positions"), page.get_by_role("dialog")
     form.fill(size="100 USD")
@@ -269,4 +269,8 @@ def test_limits_follow_the_mark_and_name_a_halt(cluster, mark, page):
     expect(dialog).not_to_contain_text("close positions")
     page.keyboard.press("Escape")
     page.set_viewport_size({"width": 375, "height": 667})
+    if version == 5:  # the warning about an unsafe protocol moves everything down
+        warning = page.locator(".fault-warning").bounding_box()
+        page.mouse.move(180, warning["y"] + warning["height"] + 20)
+        page.mouse.wheel(0, warning["height"])
     expect(page.get_by_role("tab", name="Chat")).to_be_in_viewport(ratio=1)
