@@ -14,7 +14,7 @@ from tests.page.wallet import BrowserWallet
 from tests.people import person
 
 REPAY, REDEEM = "Repay loan", "Redeem the lent money"
-PROOFS_MS = 30 * WAIT_MS  # the browser makes about fifteen
+PROOFS_MS = 30 * WAIT_MS  # for all proofs that the browser makes
 
 
 def private_plan(page, ann):
