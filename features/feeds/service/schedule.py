@@ -27,10 +27,16 @@ class _Plan(NamedTuple):
     pause_ms: int
     retry_ms: int
 
-    def rank(self, due_ms: int, now_ms: int) -> tuple[bool, bool, int, int]:
-        """Sorts last reads first, then their repetitions. A first read may also be the last."""
+    def rank(self, due_ms: int, now_ms: int, *, was_read: bool) -> tuple[int, ...]:
+        """Sorts last reads first, then their repetitions. A first read may also be the last.
+
+        First reads may delay another last read only within its margin: an unread feed is extended,
+        but one whose correction is missed gets a wrong result.
+        """
         is_repetition = due_ms > max(self.last_read_ms, self.at_ms)
-        return now_ms < self.last_read_ms, is_repetition, due_ms, self.last_read_ms
+        latest_ms = self.last_read_ms + (_RETRIES_PER_MARGIN - 1) * self.retry_ms
+        can_wait = not was_read or now_ms < latest_ms
+        return now_ms < self.last_read_ms, is_repetition, can_wait, due_ms, self.last_read_ms
 
 
 class _Read(NamedTuple):
@@ -57,7 +63,7 @@ class ReadSchedule:
     def next_url(self, now_ms: int) -> str | None:
         """Of the most urgent requests, the one that has been due for longest, if any."""
         due = [
-            (plan.rank(due_ms, now_ms), url)
+            (plan.rank(due_ms, now_ms, was_read=url in self._reads), url)
             for url, plan in self._plans.items()
             if (due_ms := self._due_ms(url, plan)) <= now_ms
         ]

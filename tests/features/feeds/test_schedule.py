@@ -46,16 +46,34 @@ def test_repeated_reads_do_not_displace_the_last_reads_of_other_requests():
     assert len({url for time_ms, url in found.items() if time_ms >= first_ms}) == 114
 
 
-def test_a_first_read_that_is_also_the_last_goes_before_those_of_later_deadlines():
-    """The later deadlines push the last reads of the short feeds before their time."""
-    short = Feed(1, replace(RIVER, at_ms=DEADLINE - HOUR), DEADLINE)
-    later = Feed(2, replace(RIVER, deadline_ms=DEADLINE + 600_000), DEADLINE + 600_000)
-    feeds = {f"later {url}": [later] for url in range(114)}
+def last_hour(new_requests, span_ms):
+    """The reads around a deadline, of 114 old requests that have 10 minutes more, and of new ones.
+
+    The old requests push the last reads of the new ones before their time.
+    """
+    end_ms = DEADLINE + 600_000
+    old = Feed(1, replace(RIVER, at_ms=end_ms - span_ms, deadline_ms=end_ms), end_ms)
+    new = Feed(2, replace(RIVER, at_ms=DEADLINE - HOUR), DEADLINE)
+    feeds = {f"old {url}": [old] for url in range(114)}
     schedule = ReadSchedule(30_000)
     schedule.plan(feeds)
-    reads(schedule, AT, DEADLINE - HOUR, 30_900)
-    schedule.plan(feeds | (new := {f"short {url}": [short] for url in range(20)}))
-    assert set(new) <= set(reads(schedule, DEADLINE - HOUR, step_ms=30_900).values())
+    reads(schedule, DEADLINE - 2 * HOUR, DEADLINE - HOUR, 30_900)
+    schedule.plan(feeds | {f"new {url}": [new] for url in range(new_requests)})
+    return reads(schedule, DEADLINE - HOUR, end_ms, 30_900)
+
+
+def test_a_first_read_that_is_also_the_last_goes_before_those_of_later_deadlines():
+    found = last_hour(20, 6 * HOUR)
+    in_time = {url for time_ms, url in found.items() if time_ms < DEADLINE}
+    assert sum(url.startswith("new") for url in in_time) == 20
+
+
+@pytest.mark.parametrize("span_hours", [3, 9, 168])
+@pytest.mark.parametrize("new_requests", [25, 114])
+def test_first_reads_beyond_the_limit_displace_no_last_read(new_requests, span_hours):
+    """An unread feed is only extended, but one that misses a correction has a wrong result."""
+    found = last_hour(new_requests, span_hours * HOUR)
+    assert sum(url.startswith("old") for url in set(found.values())) == 114
 
 
 def test_an_extension_has_a_last_read_of_its_own():
