@@ -14,6 +14,7 @@ from tests.page.wallet import BrowserWallet
 from tests.people import person
 
 REPAY, REDEEM = "Repay loan", "Redeem the lent money"
+REPAYMENT_PROOFS = 12  # whose fees the page sets aside
 PROOFS_MS = 30 * WAIT_MS  # for all proofs that the browser makes
 
 
@@ -54,6 +55,10 @@ def test_a_loan_that_the_account_covers_is_repaid_before_a_redemption_that_may_f
         monkeypatch.setattr(Deals, "are_lenders_waiting", True)
         dialog = private_plan(sign_in(wallet=wallet, path="#/portfolio"), ann)
         expect_order(dialog, f"{REPAY} 2", REDEEM, f"{REPAY} 1")
+        pool, token = ann.notes.pool(), ann.loans().token
+        cost = REPAYMENT_PROOFS * pool.carrier.fees[token] + pool.tokens[token].fee  # shielding
+        step = dialog.get_by_role("listitem").filter(has_text=f"{REPAY} 2")
+        expect(step).to_contain_text(f"costs {cost / 10**6:g} USD")
 
 
 @pytest.mark.parametrize("node", ["the only lender"], indirect=True)

@@ -189,21 +189,25 @@ class PrivatePlan {
     const fee = this.#fee(token, REPAYMENT_PROOFS);
     const needed = units + units / INTEREST_PARTS + 2n * fee.units;
     const short = { token, units: needed - unitsOf(this.#held, token) };
-    const shielded = short.units > 0n ? short.units + this.#fee(token).units : 0n;
-    return { fee, needed, short, missing: shielded && shielded - unitsOf(this.#draft.free, token) };
+    const shielding = { token, units: BigInt(this.#pool.tokens[token]?.fee ?? 0) }; // no relayer
+    const shielded = short.units > 0n ? short.units + shielding.units : 0n;
+    const missing = shielded && shielded - unitsOf(this.#draft.free, token);
+    return { fee, needed, short, shielding, missing };
   }
 
   /** Plans to repay from notes, and to shield what they lack. False if there is too little. */
   #repay(position: number, size: bigint, owed: Amount, collateral: Amount[]): boolean {
     const [{ token }, draft, title] = [owed, this.#draft, t("leaving.repay", { position })];
-    const { fee, needed, short, missing } = this.#funding(owed);
+    const { fee, needed, short, shielding, missing } = this.#funding(owed);
     if (missing > 0n) {
       const reason = t("leaving.repay.short", { sum: amountsText([{ token, units: missing }]) });
       draft.waits.push({ title, amounts: collateral, reason });
       return false;
     }
+    const costs = [fee];
     if (short.units > 0n) {
-      draft.free.push(negated(short), negated(this.#fee(token)));
+      costs.push(shielding);
+      draft.free.push(negated(short), negated(shielding));
       this.#held.push(short);
       this.#inflow.push(short);
     }
@@ -211,7 +215,7 @@ class PrivatePlan {
       if (short.units > 0n) await this.#shieldUpTo(token, needed);
       await this.#spend({ kind: "repay", token, size, position, dollar: whole(tokenOf(token)) });
     };
-    this.#add({ title, amounts: [owed], costs: [fee], needs: token, run });
+    this.#add({ title, amounts: [owed], costs, needs: token, run });
     this.#held.push(negated(owed), negated(fee));
     return true;
   }
