@@ -6,6 +6,7 @@ from dataclasses import fields
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from types import SimpleNamespace
+from unittest.mock import patch
 
 import msgspec
 
@@ -27,6 +28,7 @@ from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import ChainRecord, Index
 from tests.all_features.findings import require
 from tests.all_features.scenario import XOM
+from tests.waiting import WAIT_S
 
 MEMORY = Path("/dev/shm")  # files there are written without waiting for a disk
 RECORDS_ITEMS_MAX = 10  # in one transaction, as when a node's execution is behind
@@ -76,8 +78,13 @@ class Recorder:
 
 @contextmanager
 def recording(network: bytes) -> Iterator[Recorder]:
-    """A recorder with a new index, which is deleted afterwards."""
+    """A recorder with a new index, which is deleted afterwards.
+
+    Its queries get more time than a node's, so that a finding depends on the seed alone.
+    """
     with (
+        patch("outcry.storage.history.database.QUERY_MS_MAX", 1_000 * WAIT_S),
+        patch("outcry.storage.view.QUERY_MS_MAX", 1_000 * WAIT_S),
         TemporaryDirectory(dir=MEMORY if MEMORY.is_dir() else None) as folder,
         closing(Index.open(Path(folder, "index.db"), network, tables=feature_tables())) as index,
     ):
