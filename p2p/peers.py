@@ -1,5 +1,6 @@
 """The peers that are or were known, and what each of them did."""
 
+import math
 import time
 from collections import Counter, OrderedDict
 from collections.abc import Callable, Iterator, Mapping
@@ -12,7 +13,7 @@ import trio
 from libp2p.peer.id import ID
 
 from outcry.p2p.addresses import PeerAddress
-from outcry.p2p.faults import BLAMED
+from outcry.p2p.faults import BLAMED, PeerSilent, WriteStalled
 from outcry.p2p.logs import warn
 from outcry.p2p.outbox import OutboxStatistics
 from outcry.p2p.statistics import PeerStatus
@@ -37,7 +38,8 @@ class Peer:
     what no honest peer does, and falls with time. `ip` is the address that it came from, and `host`
     the part of that by which limits count. `relays_for` has the validators whose records name it
     as their relay; for `relay` see `PeerStatus`. A validator `is_spared` while this node neither
-    dials nor probes it, see `Network.follow`.
+    dials nor probes it, see `Network.follow`. `unresponsive_s` is the time at which one of its
+    connections was last found silent or stalled.
     """
 
     def __init__(self, peer: ID, validator: int | None) -> None:
@@ -56,6 +58,7 @@ class Peer:
         self.sought = False
         self.is_spared = False
         self.since_ms = 0
+        self.unresponsive_s = -math.inf
         self.joined = trio.Event()
         self.lost = trio.Event()
         self.lost.set()
@@ -154,6 +157,8 @@ class Peer:
         first = not self.refused[fault.code]
         self.refused[fault.code] += 1
         self.blame += isinstance(fault, BLAMED)
+        if isinstance(fault, PeerSilent | WriteStalled):
+            self.unresponsive_s = trio.current_time()
         self.failed(fault)
         write = partial(warn, log, kind=fault.code) if first else log.debug
         write(

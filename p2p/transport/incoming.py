@@ -37,6 +37,7 @@ class Incoming:
     `blame` hears of a peer that sends more than the windows of all its streams together: libp2p's
     Yamux notes that, and stores the bytes all the same. `pause(reads)` is awaited now and then,
     whatever the frames are. `after_read()` is called when all that came has been handed over.
+    Others find the reader as `muxed.incoming`; `heard_s` is the time at which bytes last came.
     """
 
     def __init__(
@@ -56,8 +57,10 @@ class Incoming:
         self._packets = bytearray()
         self._opened = bytearray(session._drain(None))
         self._reads = 0
+        self.heard_s = trio.current_time()
         session.read = self._next_header
         muxed._read_data_body = self._read_body
+        muxed.incoming = self
 
     async def _next_header(self, _size: int) -> bytes:
         """The header of the next frame that libp2p has to see.
@@ -145,4 +148,5 @@ class Incoming:
         data = await self._stream.read()
         if not data:
             raise ConnectionClosedError("the connection is over", transport="tcp")
+        self.heard_s = trio.current_time()
         self._packets += data
