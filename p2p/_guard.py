@@ -30,7 +30,7 @@ from outcry.primitives.rates import RateTable
 
 UNREAD_BYTES_MAX: Final = 33_554_432  # of all strangers together; more: who holds most is closed
 PING_MS_MAX: Final = 20_000  # a ping unanswered for longer: closed with E507
-IDLE_MS_MAX: Final = 5_000  # idle for longer when another connection of the peer fails: closed
+IDLE_MS_MAX: Final = 5_000  # a suspected connection that is idle for longer is closed
 WATCH_MS: Final = 250  # between two looks at the connections
 WATCH_TRUSTED_MS: Final = 2_000  # the same while there are no strangers
 
@@ -154,16 +154,14 @@ class Guard:
             await trio.sleep(WATCH_MS / 1_000)
 
     async def _close_idle_connections(self) -> None:
-        """Close the connections that were idle when their peer fell silent or stalled on another.
-
-        Two nodes that dial each other at once have two connections. If one of them moves, both are
-        dead, and neither node would dial again until a ping on the unused one went unanswered.
-        """
-        for connection in self._swarm.get_connections():
-            muxed: Any = connection.muxed_conn
-            idle_s = self._peers.of(muxed.peer_id).unresponsive_s - muxed.incoming.heard_s
-            if idle_s > IDLE_MS_MAX / 1_000:
-                await self.close(connection)
+        """Close the idle connections on which nothing has arrived since they were suspected."""
+        idle_since_s = trio.current_time() - IDLE_MS_MAX / 1_000
+        async with trio.open_nursery() as nursery:
+            for connection in self._swarm.get_connections():
+                muxed: Any = connection.muxed_conn
+                peer = self._peers.of(muxed.peer_id)
+                if muxed.incoming.heard_s < min(peer.suspected_s, idle_since_s):
+                    nursery.start_soon(self.close, connection)
 
     async def _make_room(self) -> None:
         """If too much of strangers waits to be read, close the connection of which most does.

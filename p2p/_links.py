@@ -164,8 +164,9 @@ class Links:
         Checks: the peer id that Noise authenticated is a validator's, and this node is one;
             framing; silence.
         Effects: frames go to the upper layer, which slows the peer down when it is slow; an
-            earlier stream of the same validator ends; this node's own stream to it is tried
-            again soon, since the peer would not refuse it any more.
+            earlier stream of the same validator ends, and its connections are suspected, since
+            a live one would have brought that stream's reset; this node's own stream to it is
+            tried again soon, since the peer would not refuse it any more.
         Errors: `StrangerStream`, those of `FrameReader`.
         """
         peer = self._peers.of(stream.muxed_conn.peer_id)
@@ -176,6 +177,7 @@ class Links:
         earlier = self._reading.get(peer.text)
         if earlier is not None:
             earlier.cancel()
+            peer.suspect_connections()
         with trio.CancelScope() as scope:
             self._reading[peer.text] = scope
             try:

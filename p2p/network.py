@@ -395,6 +395,8 @@ class Network:
                 circuit.cut()
         if connection.is_closed and standing:
             self._gossip.reopen(peer.id)
+            if self._links.link_to(peer) is not None:  # only then does a live one have heartbeats
+                peer.suspect_connections()
         elif not circuit_of(connection) and (ip := host.remote_ip(connection.muxed_conn)):
             peer.ip, peer.host = ip, host_of(ip)
         self._discovery.on_connection(peer)

@@ -13,7 +13,7 @@ import trio
 from libp2p.peer.id import ID
 
 from outcry.p2p.addresses import PeerAddress
-from outcry.p2p.faults import BLAMED, PeerSilent, WriteStalled
+from outcry.p2p.faults import BLAMED
 from outcry.p2p.logs import warn
 from outcry.p2p.outbox import OutboxStatistics
 from outcry.p2p.statistics import PeerStatus
@@ -38,8 +38,7 @@ class Peer:
     what no honest peer does, and falls with time. `ip` is the address that it came from, and `host`
     the part of that by which limits count. `relays_for` has the validators whose records name it
     as their relay; for `relay` see `PeerStatus`. A validator `is_spared` while this node neither
-    dials nor probes it, see `Network.follow`. `unresponsive_s` is the time at which one of its
-    connections was last found silent or stalled.
+    dials nor probes it, see `Network.follow`. For `suspected_s` see `suspect_connections`.
     """
 
     def __init__(self, peer: ID, validator: int | None) -> None:
@@ -58,7 +57,7 @@ class Peer:
         self.sought = False
         self.is_spared = False
         self.since_ms = 0
-        self.unresponsive_s = -math.inf
+        self.suspected_s = -math.inf
         self.joined = trio.Event()
         self.lost = trio.Event()
         self.lost.set()
@@ -138,6 +137,15 @@ class Peer:
             self.joined = trio.Event()
             self.lost.set()
 
+    def suspect_connections(self) -> None:
+        """Have the guard close each connection on which nothing more arrives.
+
+        Two validators that dial each other at once have two connections, and one that moves dials
+        again before the other has noticed. A dead connection that still counts keeps both from
+        dialling, or swallows a link's messages, until a ping on it goes unanswered.
+        """
+        self.suspected_s = trio.current_time()
+
     def received(self, size: int, messages: int = 1) -> None:
         """Count `messages` payloads of `size` bytes in total from this peer."""
         self.bytes_in += size
@@ -157,8 +165,6 @@ class Peer:
         first = not self.refused[fault.code]
         self.refused[fault.code] += 1
         self.blame += isinstance(fault, BLAMED)
-        if isinstance(fault, PeerSilent | WriteStalled):
-            self.unresponsive_s = trio.current_time()
         self.failed(fault)
         write = partial(warn, log, kind=fault.code) if first else log.debug
         write(
