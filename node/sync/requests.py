@@ -105,6 +105,7 @@ class Sync:
         self._network_id = network_id
         self._wanted: FetchChain | None = None
         self._wake = trio.Event()
+        self._polling = trio.CancelScope()  # around what a validator asks after a silence
         self._turn = 0
         self._reached: dict[str, int] = {}  # by peer: its uncommitted blocks are held so far
         self._fetching: set[bytes] = set()
@@ -128,12 +129,14 @@ class Sync:
         """Ask for blocks soon; requests under way are not repeated."""
         self._wanted = effect
         self._wake.set()
+        self._polling.cancel()
 
     async def run(self) -> None:
         """Fetch blocks whenever they are wanted. A follower asks unless they are pushed to it.
 
         So does a validator after a silence: the others may be in an epoch whose set does not hold
-        it, or not under this key, and then they send it nothing.
+        it, or not under this key, and then they send it nothing. It stops that once a peer is known
+        to have blocks: if the silence came from dead connections, each would cost a deadline.
         """
         height, moved_at = -1, trio.current_time()
         while True:
@@ -150,7 +153,11 @@ class Sync:
             if wanted is None and hears:
                 continue
             moved_at = now
-            await self._catch_up(wanted.peer if wanted is not None else None)
+            if wanted is None and self._members.is_member:
+                with trio.CancelScope() as self._polling:
+                    await self._catch_up(None)
+            else:
+                await self._catch_up(wanted.peer if wanted is not None else None)
 
     async def ask_strangers(self) -> None:
         """While nothing becomes final, fetch blocks from nodes that are no validators, in turn.

@@ -9,6 +9,7 @@ import trio
 from outcry.consensus import FetchChain, Kind, Timing, decode_block
 from outcry.node.sync import requests
 from outcry.node.sync.wire import ChainAnswer, ChainWanted
+from outcry.p2p.faults import RequestTimeout
 from outcry.primitives import codec
 from tests.consensus.world import NETWORK, World
 
@@ -125,3 +126,34 @@ async def test_no_further_blocks_are_fetched_while_the_agreement_waits_for_execu
     world = with_journal_ahead()
     wires = world.members[0].stored
     assert await catch_up(world, lambda above: answer_of(wires, above, 4), is_blocked=True) == [2]
+
+
+async def test_a_peer_with_new_blocks_is_asked_without_waiting_for_dead_ones(autojump_clock):  # noqa: ARG001
+    """A validator has moved. It polls its old connections, and then a new one brings a block."""
+    world = with_journal_ahead()
+    replica = world.members[LATE].replica
+
+    async def request(peer, _protocol, payload, *, deadline_ms, **_limits):
+        if peer != "alive":
+            await trio.sleep(deadline_ms / 1_000)
+            raise RequestTimeout(deadline_ms)
+        above = codec.decode(ChainWanted, payload, bytes_max=len(payload)).height
+        return codec.encode(answer_of(world.members[0].stored, above, 8))
+
+    dead = [SimpleNamespace(connected=True, validator=at, peer_id=str(at)) for at in (1, 2)]
+    network = SimpleNamespace(request=request, peers=lambda: dead)
+    members = SimpleNamespace(is_member=True, peer_id=lambda _place: "alive")
+    sync = requests.Sync(network, replica, members, None, NETWORK)
+    sync.driver = SimpleNamespace(
+        post=lambda event: replica.handle(event, world.now), waits_for_execution=False
+    )
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(sync.run)
+        await trio.sleep(requests.QUIET_MS_MAX / 1_000 + 1)
+        assert sync.statistics().chain_requests == 1
+
+        sync.want_chain(FetchChain(0, replica.height))
+        await trio.sleep(1)
+        nursery.cancel_scope.cancel()
+
+    assert replica.height > 16
