@@ -76,6 +76,7 @@ FIGURES = [
     f"{PEERS.connections_max} of known peers, "
     f"and {handshakes.HANDSHAKES_MAX} during the handshake",
     f"takes no packet for {streams.WRITE_MS_MAX // 1_000} seconds",
+    f"have been idle for {_guard.IDLE_MS_MAX // 1_000} seconds",
     f"more than {outgoing.UNSENT_BYTES_MAX // _KIB} KiB wait for a peer's socket",
     # Work and memory
     f"| {_budget.STRANGERS_MS_PER_SECOND / 1_000:g} of a core |",
