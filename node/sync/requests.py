@@ -135,8 +135,8 @@ class Sync:
         """Fetch blocks whenever they are wanted. A follower asks unless they are pushed to it.
 
         So does a validator after a silence: the others may be in an epoch whose set does not hold
-        it, or not under this key, and then they send it nothing. It stops that once a peer is known
-        to have blocks: if the silence came from dead connections, each would cost a deadline.
+        it, or not under this key, and then they send it nothing. It stops that once certain blocks
+        are wanted: if the silence came from dead connections, each would cost a deadline.
         """
         height, moved_at = -1, trio.current_time()
         while True:
@@ -223,6 +223,7 @@ class Sync:
             elif answer.more and (held := replica.height_of(answer.high_qc.block)) > above:
                 self._reached[peer] = held
             else:
+                self._reached.pop(peer, None)
                 return False
             if trio.current_time() > turn_ends or (found := await self._ask_chain([peer])) is None:
                 return False
@@ -232,11 +233,12 @@ class Sync:
         """The first of these peers that answers, the height that it was asked for, its answer."""
         self._counts["chain_requests"] += 1
         for target in targets:
-            above = max(self._replica.height, self._reached.pop(target, 0))
+            above = max(self._replica.height, self._reached.get(target, 0))
             wire = codec.encode(ChainWanted(above))
             answer: ChainAnswer | None = await self._ask(target, PROTOCOL_CHAIN, wire, ChainAnswer)
             if answer is not None:
                 return target, above, answer
+            self._reached.pop(target, None)
         return None
 
     # Envelopes

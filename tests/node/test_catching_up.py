@@ -24,6 +24,23 @@ def answer_of(wires, above, count):
     return ChainAnswer(blocks, qc, more=following < len(wires) - 1)
 
 
+def height_in(payload):
+    return codec.decode(ChainWanted, payload, bytes_max=len(payload)).height
+
+
+def sync_of(world, request, connected, *, is_blocked=False):
+    """The late validator's `Sync`, whose peers have their places as ids."""
+    replica = world.members[LATE].replica
+    peers = [SimpleNamespace(connected=True, validator=at, peer_id=str(at)) for at in connected]
+    network = SimpleNamespace(request=request, peers=lambda: peers)
+    members = SimpleNamespace(is_member=True, peer_id=str)
+    sync = requests.Sync(network, replica, members, None, NETWORK)
+    sync.driver = SimpleNamespace(
+        post=lambda event: replica.handle(event, world.now), waits_for_execution=is_blocked
+    )
+    return sync
+
+
 async def catch_up(world, *answers, first_ms=0, ms=requests.QUIET_MS_MAX, is_blocked=False):
     """Fetch blocks for `ms` from peers that each give `answer(height)`; the heights asked for.
 
@@ -32,18 +49,11 @@ async def catch_up(world, *answers, first_ms=0, ms=requests.QUIET_MS_MAX, is_blo
     replica, asked = world.members[LATE].replica, []
 
     async def request(peer, _protocol, payload, **_limits):
-        asked.append(codec.decode(ChainWanted, payload, bytes_max=len(payload)).height)
+        asked.append(height_in(payload))
         await trio.sleep(first_ms / 1_000 if peer == "0" else 0)
         return codec.encode(answers[int(peer)](asked[-1]))
 
-    places = range(len(answers))
-    peers = [SimpleNamespace(connected=True, validator=at, peer_id=str(at)) for at in places]
-    network = SimpleNamespace(request=request, peers=lambda: peers)
-    members = SimpleNamespace(is_member=True, peer_id=str)
-    sync = requests.Sync(network, replica, members, None, NETWORK)
-    sync.driver = SimpleNamespace(
-        post=lambda event: replica.handle(event, world.now), waits_for_execution=is_blocked
-    )
+    sync = sync_of(world, request, range(len(answers)), is_blocked=is_blocked)
     sync.want_chain(FetchChain(0, replica.height))
     with trio.move_on_after(ms / 1_000):
         await sync.run()
@@ -134,19 +144,12 @@ async def test_a_peer_with_new_blocks_is_asked_without_waiting_for_dead_ones(aut
     replica = world.members[LATE].replica
 
     async def request(peer, _protocol, payload, *, deadline_ms, **_limits):
-        if peer != "alive":
+        if peer != "0":
             await trio.sleep(deadline_ms / 1_000)
             raise RequestTimeout(deadline_ms)
-        above = codec.decode(ChainWanted, payload, bytes_max=len(payload)).height
-        return codec.encode(answer_of(world.members[0].stored, above, 8))
+        return codec.encode(answer_of(world.members[0].stored, height_in(payload), 8))
 
-    dead = [SimpleNamespace(connected=True, validator=at, peer_id=str(at)) for at in (1, 2)]
-    network = SimpleNamespace(request=request, peers=lambda: dead)
-    members = SimpleNamespace(is_member=True, peer_id=lambda _place: "alive")
-    sync = requests.Sync(network, replica, members, None, NETWORK)
-    sync.driver = SimpleNamespace(
-        post=lambda event: replica.handle(event, world.now), waits_for_execution=False
-    )
+    sync = sync_of(world, request, connected=(1, 2))
     async with trio.open_nursery() as nursery:
         nursery.start_soon(sync.run)
         await trio.sleep(requests.QUIET_MS_MAX / 1_000 + 1)
@@ -157,3 +160,32 @@ async def test_a_peer_with_new_blocks_is_asked_without_waiting_for_dead_ones(aut
         nursery.cancel_scope.cancel()
 
     assert replica.height > 16
+
+
+@pytest.mark.parametrize("after_ms", [-500, 10], ids=["before an answer", "after an answer"])
+async def test_a_poll_that_is_interrupted_keeps_its_progress(after_ms, autojump_clock):  # noqa: ARG001
+    """A peer without blocks claims to have some during the honest one's second answer."""
+    world = with_rounds_apart()
+    stored, asked = world.members[0].stored, []
+
+    async def interrupt():
+        await trio.sleep(1 + after_ms / 1_000)
+        sync.want_chain(FetchChain(0, 0))
+
+    async def request(peer, _protocol, payload, **_limits):
+        if peer == "0":
+            return codec.encode(ChainAnswer([], answer_of(stored, 0, 1).high_qc, more=False))
+        asked.append(height_in(payload))
+        if len(asked) == 2:
+            nursery.start_soon(interrupt)
+        await trio.sleep(1)
+        return codec.encode(answer_of(stored, asked[-1], 2))
+
+    sync = sync_of(world, request, connected=[1])
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(sync.run)
+        await trio.sleep(60)
+        nursery.cancel_scope.cancel()
+
+    assert asked[:4] == [0, 2, 2, 4]
+    assert world.members[LATE].replica.height > 16
