@@ -106,7 +106,6 @@ class Sync:
         self._wanted: FetchChain | None = None
         self._wake = trio.Event()
         self._polling = trio.CancelScope()  # around what a validator asks after a silence
-        self._turn = 0
         self._reached: dict[str, int] = {}  # by peer: its uncommitted blocks are held so far
         self._fetching: set[bytes] = set()
         self._shares_asked: set[tuple[str, int]] = set()  # peer and height of open requests
@@ -153,11 +152,13 @@ class Sync:
             if wanted is None and hears:
                 continue
             moved_at = now
-            if wanted is None and self._members.is_member:
+            if wanted is not None:
+                await self._catch_up(wanted.peer)
+            elif self._members.is_member:
                 with trio.CancelScope() as self._polling:
                     await self._catch_up(None)
             else:
-                await self._catch_up(wanted.peer if wanted is not None else None)
+                await self._catch_up(None)
 
     async def ask_strangers(self) -> None:
         """While nothing becomes final, fetch blocks from nodes that are no validators, in turn.
@@ -192,12 +193,15 @@ class Sync:
         brought nothing although there must be something. With `only` no other peer is asked."""
         misses_max = 1 if peer is None and not only else CHAIN_MISSES_MAX
         misses, first = 0, [] if peer is None else [peer]
+        previous = ""  # the peer that has just had its turn is asked last
         while misses < misses_max and self.driver is not None:
             height = self._replica.height
-            found = await self._ask_chain([only] if only else self._targets(first))
+            targets = [only] if only else self._targets(first)
+            found = await self._ask_chain(sorted(targets, key=lambda target: target == previous))
             if found is None or await self._follow(self.driver, *found):
                 return
-            misses, first = 0 if self._replica.height > height else misses + 1, []
+            misses = 0 if self._replica.height > height else misses + 1
+            first, previous = [], found[0]
 
     async def _follow(self, driver: Driver, peer: str, above: int, answer: ChainAnswer) -> bool:
         """Take one peer's answers for as long as its turn lasts; whether it has no more blocks.
@@ -334,7 +338,7 @@ class Sync:
         return self._batch_ahead(height).proofs_by_name(self._network_id)
 
     async def fetch_proofs(self, height: int) -> dict[bytes, bytes]:
-        """Ask the next peer that may have executed the batch; likewise.
+        """Ask a few peers that may have executed the batch; likewise.
 
         A node that is far behind asks all of them, because only an archive may still have it.
         """
@@ -408,20 +412,18 @@ class Sync:
     # All
 
     def _targets(self, first: list[int]) -> list[str]:
-        """Peer ids: the validators `first`, other connected validators in turn, others in turn.
+        """Peer ids: the validators `first`, then other connected validators, then a few others.
 
         A node that was away for long knows none of the present validators, and what it asks for
-        proves itself, whichever peer answers.
+        proves itself, whichever peer answers. Each group is in a random order: faulty peers can
+        cause requests, and could time them so that a rotation always reaches one of their own.
         """
-        self._turn += 1
         preferred = [self._members.peer_id(place) for place in first]
         connected = [peer for peer in self._network.peers() if peer.connected]
+        random.shuffle(connected)
         validators = [peer.peer_id for peer in connected if peer.validator is not None]
-        turn = self._turn % len(validators) if validators else 0
-        others = validators[turn:] + validators[:turn]
         strangers = [peer.peer_id for peer in connected if peer.validator is None]
-        turn = self._turn % len(strangers) if strangers else 0
-        others += (strangers[turn:] + strangers[:turn])[:FALLBACK_PEERS_MAX]
+        others = validators + strangers[:FALLBACK_PEERS_MAX]
         return preferred + [target for target in others if target not in preferred]
 
     async def _ask(self, peer: str, protocol: str, request: bytes, shape: Any) -> Any:

@@ -189,3 +189,30 @@ async def test_a_poll_that_is_interrupted_keeps_its_progress(after_ms, autojump_
 
     assert asked[:4] == [0, 2, 2, 4]
     assert world.members[LATE].replica.height > 16
+
+
+@pytest.mark.parametrize(("peers", "period_ms"), [((0, 2, 1), 1_000), ((2, 4, 0, 1), 2_450)])
+async def test_faulty_peers_cannot_choose_who_is_asked(peers, period_ms, autojump_clock):  # noqa: ARG001
+    """Peers 0 and 1 answer without blocks, and peer 0 regularly claims to have some.
+
+    With these periods, a rotation would never get an answer from an honest peer.
+    """
+    world = with_rounds_apart()
+    stored, replica = world.members[0].stored, world.members[LATE].replica
+
+    async def request(peer, _protocol, payload, **_limits):
+        if peer in ("0", "1"):
+            await trio.sleep(0.01)
+            return codec.encode(ChainAnswer([], answer_of(stored, 0, 1).high_qc, more=False))
+        await trio.sleep(0.5)
+        return codec.encode(answer_of(stored, height_in(payload), len(stored)))
+
+    sync = sync_of(world, request, peers)
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(sync.run)
+        while replica.height == 0 and trio.current_time() < 300:
+            sync.want_chain(FetchChain(0, 0))
+            await trio.sleep(period_ms / 1_000)
+        nursery.cancel_scope.cancel()
+
+    assert replica.height > 16

@@ -1,8 +1,8 @@
 """Asking other nodes for what is missing, over the faulty links, as `node.sync.requests` does.
 
 Envelopes are asked of those who reported them, one after the other; blocks of the validator that
-has them, then of the others in turn. A request to a node that cannot be reached fails soon; one
-whose question or answer is lost fails at its deadline.
+has them, then of the others in turn, where a real node draws their order. A request to a node
+that cannot be reached fails soon; one whose question or answer is lost fails at its deadline.
 """
 
 from collections.abc import Callable, Iterable, Sequence
