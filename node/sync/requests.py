@@ -192,12 +192,10 @@ class Sync:
         """Fetch until no peer has more. A silent peer is passed over, and so is one whose answer
         brought nothing although there must be something. With `only` no other peer is asked."""
         misses_max = 1 if peer is None and not only else CHAIN_MISSES_MAX
-        misses, first = 0, [] if peer is None else [peer]
-        previous = ""  # the peer that has just had its turn is asked last
+        misses, first, previous = 0, [] if peer is None else [peer], ""
         while misses < misses_max and self.driver is not None:
             height = self._replica.height
-            targets = [only] if only else self._targets(first)
-            found = await self._ask_chain(sorted(targets, key=lambda target: target == previous))
+            found = await self._ask_chain([only] if only else self._targets(first, previous))
             if found is None or await self._follow(self.driver, *found):
                 return
             misses = 0 if self._replica.height > height else misses + 1
@@ -411,16 +409,18 @@ class Sync:
 
     # All
 
-    def _targets(self, first: list[int]) -> list[str]:
+    def _targets(self, first: list[int], previous: str = "") -> list[str]:
         """Peer ids: the validators `first`, then other connected validators, then a few others.
 
         A node that was away for long knows none of the present validators, and what it asks for
         proves itself, whichever peer answers. Each group is in a random order: faulty peers can
         cause requests, and could time them so that a rotation always reaches one of their own.
+        The peer `previous` has just had its turn, and is the last of its group.
         """
         preferred = [self._members.peer_id(place) for place in first]
         connected = [peer for peer in self._network.peers() if peer.connected]
         random.shuffle(connected)
+        connected.sort(key=lambda peer: peer.peer_id == previous)
         validators = [peer.peer_id for peer in connected if peer.validator is not None]
         strangers = [peer.peer_id for peer in connected if peer.validator is None]
         others = validators + strangers[:FALLBACK_PEERS_MAX]

@@ -216,3 +216,22 @@ async def test_faulty_peers_cannot_choose_who_is_asked(peers, period_ms, autojum
         nursery.cancel_scope.cancel()
 
     assert replica.height > 16
+
+
+async def test_strangers_are_not_asked_while_a_validator_delivers(autojump_clock):  # noqa: ARG001
+    """The only connected validator needs several turns."""
+    world = with_journal_ahead()
+    asked = set()
+
+    async def request(peer, _protocol, payload, **_limits):
+        asked.add(peer)
+        await trio.sleep(2)
+        return codec.encode(answer_of(world.members[0].stored, height_in(payload), 2))
+
+    sync = sync_of(world, request, connected=(0, None))
+    sync.want_chain(FetchChain(0, 0))
+    with trio.move_on_after(60):
+        await sync.run()
+
+    assert world.members[LATE].replica.height > 16
+    assert asked == {"0"}

@@ -21,8 +21,8 @@ from tests.mutants.registry import Mutant, patched
 def ask_only_the_one_that_was_named() -> AbstractContextManager[None]:
     targets = Sync._targets
 
-    def first_only(self, first):
-        self.named = first or self.__dict__.get("named") or targets(self, first)
+    def first_only(self, first, previous=""):
+        self.named = first or self.__dict__.get("named") or targets(self, first, previous)
         return self.named
 
     return patched((Sync, "_targets", first_only))
