@@ -8,10 +8,11 @@ import trio
 from libp2p.custom_types import TProtocol
 from libp2p.exceptions import BaseLibp2pError
 
-from outcry.p2p import Limits, _blocks, _ledger, open_network, parse_address
+from outcry.p2p import Limits, _blocks, _ledger, open_network
 from outcry.p2p._bitswap import BITSWAP, MESSAGE_FIELDS_MAX, Message, Want, encode
 from outcry.primitives.ipfs import protobuf, varint
 from outcry.primitives.ipfs.cid import RAW, cid_of
+from tests.p2p.dialling import id_of
 from tests.waiting import until
 
 PROTOCOL = TProtocol(BITSWAP)
@@ -20,10 +21,6 @@ BLOCKS = {cid_of(data, RAW): data for data in (b"%d" % n * 99 for n in range(50)
 
 async def read(cid):
     return BLOCKS.get(cid)
-
-
-def id_of(network):
-    return parse_address(network.address).peer
 
 
 def answering(host, network, frames):

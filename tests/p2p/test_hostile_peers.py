@@ -16,9 +16,9 @@ from outcry.p2p.faults import AddressMalformed, HostFailed, ListenFailed
 from outcry.p2p.frames import encode_frame
 from outcry.p2p.peers import FAULTS_MAX
 from outcry.p2p.transport.dialler import DIAL_MS_MAX
+from tests.p2p.dialling import PROTOCOL, id_of, never_read
 from tests.waiting import until
 
-VALIDATOR = "/outcry/6e657421/validator/1"
 RAISES = TProtocol("/test/raises/1")
 
 
@@ -26,14 +26,10 @@ def port_of(network):
     return int(parse_address(network.address).transport.value_for_protocol("tcp"))
 
 
-def id_of(network):
-    return parse_address(network.address).peer
-
-
 async def assert_serving(network, stock_host, seed):
     """A fresh peer that follows the rules is served."""
     async with stock_host(seed, [network.address]) as host:
-        stream = await host.new_stream(id_of(network), [VALIDATOR])
+        stream = await host.new_stream(id_of(network), [PROTOCOL])
         await stream.write(encode_frame([(1, b"hello")]))
         with trio.fail_after(60):
             assert (await network.frames.receive()).messages == [(1, b"hello")]
@@ -144,9 +140,6 @@ async def test_a_peer_that_opens_streams_too_fast_is_refused_the_rest(
 
 
 async def test_a_peer_that_ignores_flow_control_is_disconnected(make_config, stock_host, make_seed):
-    async def never_read(_stream):
-        await trio.sleep_forever()
-
     async with (
         open_network(make_config(0, validators=2)) as network,
         stock_host(make_seed(9), [network.address]) as peer,

@@ -8,13 +8,8 @@ from outcry.p2p import Limits, _frame_reader, _link, _links, open_network, parse
 from outcry.p2p.faults import MessageTooLarge
 from outcry.p2p.frames import FRAME_BYTES_MAX, MESSAGE_BYTES_MAX, encode_frame
 from outcry.p2p.transport import streams
+from tests.p2p.dialling import PROTOCOL, id_of, never_read
 from tests.waiting import until
-
-PROTOCOL = "/outcry/6e657421/validator/1"
-
-
-def id_of(network):
-    return parse_address(network.address).peer
 
 
 async def test_five_validators_hear_each_other(open_mesh):
@@ -183,9 +178,6 @@ async def test_a_peer_that_stops_reading_stalls_one_write_only(
     make_config, stock_host, make_seed, monkeypatch
 ):
     monkeypatch.setattr(streams, "WRITE_MS_MAX", 300)
-
-    async def never_read(_stream):
-        await trio.sleep_forever()
 
     async with (
         open_network(make_config(0, validators=2)) as network,

@@ -8,7 +8,7 @@ import trio
 from outcry.p2p import _frame_reader, _guard, open_network, parse_address
 from outcry.p2p.frames import encode_frame
 from outcry.p2p.transport import streams
-from tests.p2p.test_links import PROTOCOL, id_of
+from tests.p2p.dialling import PROTOCOL, id_of, never_read
 from tests.waiting import until
 
 pytestmark = pytest.mark.usefixtures("no_stalls")
@@ -20,10 +20,6 @@ def _short_deadlines(monkeypatch):
     monkeypatch.setattr(_guard, "IDLE_MS_MAX", 800)
     monkeypatch.setattr(_frame_reader, "READ_IDLE_MS_MAX", 1_200)
     monkeypatch.setattr(streams, "WRITE_MS_MAX", 1_200)
-
-
-async def never_read(_stream):
-    await trio.sleep_forever()
 
 
 def connections_of(network):
