@@ -7,6 +7,7 @@ JSON-RPC over httpx and transactions signed here: a trader's program needs no we
 carried out once, whatever endpoints say: `client.evm.sending` has the rules.
 """
 
+import time
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, replace
@@ -255,7 +256,7 @@ class Chain:
             time_s = integer(block.get("timestamp") if isinstance(block, dict) else None)
         except (Reverted, ChainRefused, NodeMisbehaved):
             return None
-        expires_s = time_s + PERMIT_S
+        expires_s = max(time_s, int(time.time())) + PERMIT_S  # an idle chain's last block is old
         fields = owner, self._genesis.vault, amount, nonce, expires_s
         signature = self._wallet.evm.sign(PERMIT.digest(separator.to_bytes(32, "big"), *fields))
         permit = expires_s, signature[64], signature[:32], signature[32:64]

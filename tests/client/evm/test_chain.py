@@ -1,6 +1,7 @@
 """Deposits and claims against the real vault on a real (embedded) chain."""
 
 import json
+import time
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -20,7 +21,8 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Chain as SettlementChain
 from outcry.settlement import Deployer, RollupStatement, TokenDeployment, artifacts, dev_key
 from outcry.settlement.compile import compile_contract
-from tests.client.conftest import NODE_SEED
+from outcry.settlement.evm import local_chain
+from tests.client.conftest import NODE_SEED, PLANS
 from tests.client.nobody import NOBODY
 
 CONTRACTS = Path(__file__).parents[2] / "settlement" / "contracts"
@@ -55,6 +57,25 @@ async def test_a_deposit_moves_tokens_into_the_vault(bank: Any, funded: Any) -> 
         assert before - await chain.token_balance(0) == 5_000 * bank.genesis.contracts[0].scale
         assert await chain.balance() < 10**18
         assert chain.statistics().transactions == 1, "a signature replaced the approval"
+
+
+@pytest.mark.endpoint(empty_block_s=None)
+async def test_a_permit_is_valid_on_a_chain_that_has_made_no_block_for_a_day(
+    genesis_of, tmp_path, monkeypatch
+):
+    wallet, now = client.Wallet.from_hex(dev_key(0).hex()), time.time
+    monkeypatch.setattr(time, "time", lambda: now() - 86_400)
+    with local_chain(tmp_path) as url:
+        with Deployer(url, dev_key(0)) as deployer:
+            deployment = deployer.deploy([(AnchorKey(NODE_SEED).public, 1)], PLANS)
+            deployer.mint(deployment, 0, wallet.account, 700)
+        monkeypatch.setattr(time, "time", now)
+
+        async with client.Chain.connect([url], wallet, genesis_of(deployment)) as chain:
+            before = await chain.token_balance(0)
+            await chain.deposit(0, 700)
+            assert await chain.token_balance(0) < before
+            assert chain.statistics().transactions == 1
 
 
 async def test_a_token_without_permits_takes_an_approval(

@@ -106,5 +106,7 @@ async function termsOf(chain: Chain, { token, owner }: Allowance): Promise<Terms
   ]);
   const domain = { name, version, chainId: chain.id, verifyingContract: token };
   if (TypedData.domainSeparator(domain) !== separator) return null;
-  return { domain, nonce, deadline: (await chain.time()) + PERMIT_S };
+  // An idle chain's last block is old, and its next one has the present time.
+  const [mined, now] = [await chain.time(), BigInt(Math.floor(Date.now() / 1_000))];
+  return { domain, nonce, deadline: (mined > now ? mined : now) + PERMIT_S };
 }
