@@ -3,6 +3,7 @@ the chain's own coin, and withdrawals that nobody sends."""
 
 import json
 import subprocess
+import time
 from pathlib import Path
 
 import pytest
@@ -20,6 +21,7 @@ ODD_TOKEN = Path(__file__).parent / "wallets/OddPermits.vy"
 PERMITTING, OLD, COIN, ODD = range(4)
 MISSING, IGNORED, BY_CODE = range(3)
 COIN_SCALE = 10**10
+DAY_S = 86_400
 SIGN, SEND = "eth_signTypedData_v4", "eth_sendTransaction"
 
 
@@ -120,6 +122,22 @@ def test_a_permit_is_asked_for_only_if_the_token_takes_it(bench, wallet, way, fi
     assert wallet.asked() == [first, SEND]
 
 
+@pytest.mark.parametrize("ahead_s", [-DAY_S, DAY_S])
+def test_a_permit_outlasts_both_the_last_block_and_the_present(bench, wallet, monkeypatch, ahead_s):
+    ask, now_s = wallet.chain, int(time.time())
+
+    def shifted(method, *params):
+        answer = ask(method, *params)
+        is_block = method == "eth_getBlockByNumber"
+        return answer | {"timestamp": hex(now_s + ahead_s)} if is_block else answer
+
+    monkeypatch.setattr(wallet, "chain", shifted)
+    assert deposit(bench, wallet, PERMITTING, 5)["units"] == 5
+    (first, params), _ = wallet.prompts
+    assert first == SIGN
+    assert int(json.loads(params[1])["message"]["deadline"]) > max(now_s, now_s + ahead_s)
+
+
 @pytest.mark.parametrize(("token", "first"), [(PERMITTING, SIGN), (ODD, SEND)])
 def test_a_delegated_account_signs_a_permit_if_its_key_counts(bench, delegated, token, first):
     bench.send("prepare", BY_CODE, delegated.address, 5, contract=bench.tokens[ODD])
@@ -139,6 +157,8 @@ def test_a_wallet_on_another_chain_is_asked_for_nothing(bench, wallet, monkeypat
 
 
 def test_the_owner_claims_a_withdrawal_once_and_keeps_its_fee(bench, wallet):
+    balance = bench.tokens[PERMITTING].functions.balanceOf(wallet.address).call
+    before = balance()
     deposit(bench, wallet, PERMITTING, 100)
     assert wallet.asked() == [SIGN, SEND]
     account = bytes.fromhex(wallet.address[2:])
@@ -148,6 +168,5 @@ def test_the_owner_claims_a_withdrawal_once_and_keeps_its_fee(bench, wallet):
     claim = {"rollup": 1, "index": 1, "token": PERMITTING, "units": 40, "fee": 2, "proof": proof}
 
     assert run(bench, wallet, "claim", claim=claim) == [False, True]
-    held = bench.tokens[PERMITTING].functions.balanceOf(wallet.address).call()
-    assert held == 10**9 - 60 * USD.scale
+    assert balance() == before - 60 * USD.scale
     assert run(bench, wallet, "claim", claim=claim) == "reverted"
