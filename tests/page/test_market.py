@@ -15,6 +15,7 @@ from outcry.client.synchronous import Trader
 from outcry.devnet.steering import steer
 from tests.page.browser import PHONE, serious_faults
 from tests.page.wallet import funded_many
+from tests.waiting import wait_until
 
 STALE = re.compile("stale")
 MINUTE_MS = 60_000
@@ -80,8 +81,7 @@ def middle(element):
 
 def wait_for_order(trader, market, holds):
     """The account's one order in the book, once it `holds`."""
-    with trader.stream("book", market=market) as updates:
-        return next(order for _ in updates for order in trader.orders(market) if holds(order))
+    return wait_until(lambda: next(filter(holds, trader.orders(market)), None))
 
 
 def test_a_visitor_reads_a_market_and_fills_the_form_from_it(visit, symbol, maker, taker):
