@@ -1,6 +1,7 @@
 """The network of the image survives an outage of the chain, and a false alarm."""
 
 import json
+import time
 from functools import partial
 from typing import Any
 
@@ -64,7 +65,7 @@ def survive_outage(world: World) -> None:
         chain.pass_time(world.ask_vault("grace_s") + 60, blocks=1)
         refusal = chain.refusal(world.vault, stop)
         require("in grace period" in refusal, f"the outage has used up the grace period: {refusal}")
-        in_parallel(Validator.start, world.founders)
+        in_parallel(_resume, world.founders)
         number = _withdraw_much(world, world.founders[2])
     with world.report.timed("until the vault has caught up"):
         wait_for("the rollup blocks of the outage", lambda: world.ask_vault("committed_at", number))
@@ -135,6 +136,17 @@ def review(node: Validator, number: int) -> dict[str, Any]:
     shown = {alarm["number"]: alarm for alarm in listed}
     require(number in shown, f"{node.name} is not shown rollup block {number}: {listed}")
     return shown[number]
+
+
+def _resume(node: Validator) -> None:
+    """Start a node of the image, and wait until its block time has reached the present.
+
+    A node is ready before its first new block. Until then it has the block time of the image, and
+    a withdrawal whose expiry counts from that time would be refused.
+    """
+    now_ms = time.time() * 1_000
+    node.start()
+    wait_for(f"a new block at {node.name}", lambda: node.status()["time_ms"] >= now_ms)
 
 
 def _withdraw_much(world: World, operator: Validator) -> int:
