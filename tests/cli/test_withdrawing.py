@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 from msgspec.structs import replace
 
+from outcry.cli.verify_order import PROVING_BLOCKS
 from outcry.client import OrderRejected, RefusedByNode, Viewer, Wallet, _withdrawing
 from outcry.client.envelopes.submission import Submitter
 from outcry.client.faults import OutcomeUnknown
@@ -17,6 +18,7 @@ from outcry.client.transport.http import Nodes
 from outcry.exchange.envelope import Scope
 from outcry.primitives.codec import AMOUNT_MAX
 from tests.client.single_node import local_network
+from tests.waiting import recorded_block
 
 WITHDRAW = ("withdraw", "USD", "20")
 
@@ -58,11 +60,12 @@ async def no_answers(*_):
 
 
 @pytest.mark.long
-def test_it_needs_no_trading_key_and_its_place_can_be_verified(owner, trade):
+def test_it_needs_no_trading_key_and_its_place_can_be_verified(network, owner, trade):
     told = trade(*WITHDRAW, "--receive", "--json")
     assert (told["received"], dollars(owner)) == (1, 80)
     assert owner.account(owner.address).keys == []
     Path("told.json").write_text(json.dumps(told))
+    recorded_block(network.url, told["height"] + PROVING_BLOCKS)
     assert "sequenced: block" in trade("verify-order", "--receipt", "told.json").out
     shown = trade("verify-order", str(told["height"]), "--json")["sequence"]
     assert [one["account"] for one in shown] == [owner.wallet.address.lower()]
