@@ -322,3 +322,13 @@ def _logs_as_before() -> Iterator[None]:
     for logger, level in levels.items():
         if logger.level != level:
             logger.setLevel(level)
+
+
+@pytest.fixture(autouse=True)
+def _environment_as_before() -> Iterator[None]:
+    """A local Dask cluster sets PYTHONHASHSEED, which the programs of later tests would inherit."""
+    kept = dict(os.environ)
+    yield
+    for name in os.environ.keys() - kept.keys():  # `clear` would show other threads an empty one
+        del os.environ[name]
+    os.environ.update(kept)
