@@ -27,6 +27,8 @@ def set_clock(patch, now_s):
 
 
 def test_a_clock_far_ahead_of_a_public_chain_pauses_and_voids_nothing(world, rig, monkeypatch):
+    world.advance()  # the last block is as old as the template, which may be minutes
+    rig.take("follow")
     monkeypatch.setattr(operator, "DEVELOPMENT_CHAINS", ())
     rig.place(world.bob, Side.SELL, 1)
     taker = rig.place(world.alice, Side.BUY, 1)
