@@ -75,9 +75,7 @@ def test_the_indexers_process_writes_to_postgresql_and_shows_no_password(tmp_pat
             index.record_block(record_of(1))
             assert len(index.trades(0, 99)) == 10
             assert index.history.worker is worker
-            children = psutil.Process().children()
-            alive = [child for child in children if child.status() != psutil.STATUS_ZOMBIE]
-            assert PASSWORD not in str([child.cmdline() for child in alive])
+            assert PASSWORD not in str(psutil.Process(worker._child._process.pid).cmdline())
         finally:
             worker.stop()
 
