@@ -3,7 +3,6 @@
 from contextlib import ExitStack
 
 import httpx
-import psutil
 import pytest
 import trio
 
@@ -15,6 +14,7 @@ from outcry.node.history.service import _Worker
 from outcry.node.tables import feature_tables
 from outcry.storage import Index
 from outcry.storage.history.postgresql.url import DatabaseUrl
+from tests.children import children_running
 from tests.client.single_node import CONFIG, running_network
 from tests.postgresql import PASSWORD, needs_server
 from tests.storage.chain_writer import NETWORK, record_of
@@ -75,7 +75,8 @@ def test_the_indexers_process_writes_to_postgresql_and_shows_no_password(tmp_pat
             index.record_block(record_of(1))
             assert len(index.trades(0, 99)) == 10
             assert index.history.worker is worker
-            assert PASSWORD not in str(psutil.Process(worker._child._process.pid).cmdline())
+            [process] = children_running("outcry.node.history.worker")
+            assert PASSWORD not in str(process.cmdline())
         finally:
             worker.stop()
 

@@ -2,19 +2,18 @@
 
 import signal
 
-import psutil
 import pytest
 import trio
 
 from outcry.node.history import service
 from outcry.node.tables import feature_tables
 from outcry.storage import Index
+from tests.children import children_running
 from tests.storage.chain_writer import NETWORK, record_of
 
 
 def workers():
-    children = [one for one in psutil.Process().children() if one.status() != psutil.STATUS_ZOMBIE]
-    return [one for one in children if "outcry.node.history.worker" in one.cmdline()]
+    return children_running("outcry.node.history.worker")
 
 
 @pytest.mark.process

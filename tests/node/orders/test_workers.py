@@ -22,6 +22,7 @@ from outcry.primitives import codec
 from outcry.primitives.runtime.calls import framed
 from outcry.primitives.runtime.children import module_command
 from outcry.primitives.sealing import secret_cache
+from tests.children import children_running
 from tests.node.api.api_world import Trader, open_world
 from tests.waiting import WAIT_S, until
 
@@ -55,9 +56,7 @@ async def working(world, count=1):
 
 
 def processes():
-    children = psutil.Process().children()
-    alive = [item for item in children if item.status() != psutil.STATUS_ZOMBIE]
-    return [item for item in alive if "outcry.node.orders.worker" in item.cmdline()]
+    return children_running("outcry.node.orders.worker")
 
 
 def plain(world):

@@ -16,6 +16,7 @@ from outcry.node.execution.state import State
 from outcry.primitives import groth16
 from outcry.primitives.runtime.calls import framed
 from outcry.primitives.runtime.children import module_command
+from tests.children import children_running
 from tests.exchange.pool_world import WRONG, PoolWorld
 from tests.exchange.recovering import plant
 from tests.node.pool_world import ASKED, BOND, FEE, open_pool_world
@@ -23,9 +24,7 @@ from tests.waiting import WAIT_S, until
 
 
 def workers():
-    children = psutil.Process().children()
-    alive = [item for item in children if item.status() != psutil.STATUS_ZOMBIE]
-    return [item for item in alive if PROOFS.module in item.cmdline()]
+    return children_running(PROOFS.module)
 
 
 async def bring_right_and_wrong(world, pairs=1):

@@ -7,7 +7,6 @@ from contextlib import AsyncExitStack
 
 import httpx
 import msgspec
-import psutil
 import pytest
 import trio
 from trio_websocket import ConnectionRejected, open_websocket_url
@@ -16,6 +15,7 @@ from outcry.client import Viewer
 from outcry.node.api import stream
 from outcry.node.api.sockets import pool, websocket, worker
 from outcry.node.ipc.channel import Channel
+from tests.children import children_running
 from tests.node.api.api_client import WAIT_S, connected
 from tests.node.api.api_world import MARKET, Trader, buy
 from tests.node.api.routes.test_api_waiting_orders import http
@@ -198,8 +198,7 @@ async def test_nothing_is_read_of_a_client_while_its_message_is_answered(world, 
 
 
 def worker_processes():
-    found = psutil.Process().children()
-    return [one for one in found if one.status() != "zombie" and worker.__name__ in one.cmdline()]
+    return children_running(worker.__name__)
 
 
 @pytest.mark.process
