@@ -16,6 +16,7 @@ from outcry.cli.options import (
     chain_endpoints,
     endpoints,
     is_number,
+    known_chain,
     known_network,
     wallet_passphrase,
 )
@@ -203,6 +204,7 @@ async def open_trader(
         endpoints(node),
         wallet,
         evm=chain,
+        evm_if_needed=known_chain(),
         network=known,
         on_busy=_print_busy,
         on_unsafe=_print_unsafe,

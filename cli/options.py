@@ -54,6 +54,14 @@ def chain_endpoints(text: str) -> list[str]:
     return endpoints(text, CHAIN_ENDPOINTS_ITEMS_MAX)
 
 
+def known_chain() -> list[str]:
+    """The EVM endpoints in the environment, for commands without `--evm`; none if it is invalid."""
+    try:
+        return chain_endpoints(os.environ.get("OUTCRY_EVM", ""))
+    except typer.BadParameter:
+        return []
+
+
 def known_network() -> bytes | None:
     """The id of the network to which nodes must belong, from the environment; None for any.
 

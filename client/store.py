@@ -31,7 +31,7 @@ LOCK_POLL_S: Final = 0.05
 _COUNTER_POLL_S: Final = 0.002
 _COUNTER_BYTES: Final = 8
 
-StoreName = Literal["under-way", "swaps", "crosschain", "states", "sent", "connector"]
+StoreName = Literal["under-way", "swaps", "crosschain", "states", "sent", "connector", "networks"]
 
 
 @dataclass(frozen=True, eq=False)
@@ -71,6 +71,18 @@ class RecordStore(RecordFolder):
     def is_unwritten(self, key: str) -> bool:
         """Whether a record is only in memory because its file could not be written."""
         return self.folder is not None and key + self.suffix in self._memory
+
+    def copy_to(self, other: "RecordStore") -> None:
+        """Copy all records to another store, in place of those with the same keys."""
+        if self.folder == other.folder is not None:
+            return
+        names = set(self._memory)
+        if self.folder:
+            files = self.folder.rglob(f"*{self.suffix}")
+            names.update(file.relative_to(self.folder).as_posix() for file in files)
+        for name in names:
+            if (data := self.read(name)) is not None:
+                other.write(name, data)
 
     def remove_locks(self, key: str) -> None:
         """Delete the lock files of a removed record whose key is never used again."""

@@ -45,6 +45,7 @@ from outcry.client.orders.offers import Offers
 from outcry.client.orders.outcomes import Outcomes
 from outcry.client.orders.renewal import Renewal
 from outcry.client.orders.switch import keep_alive
+from outcry.client.pinning.network import NetworkPin
 from outcry.client.talk import AllSaid, room_name, sign_talk
 from outcry.client.transport.http import BUSY_S, HttpStatistics, Nodes
 from outcry.client.viewer import ROWS_DEFAULT, open_nodes
@@ -97,6 +98,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
     ) -> None:
         super().__init__(nodes, genesis)
         self._chain = chain
+        self._pin = NetworkPin(wallet, genesis)
         if chain is not None:
             chain._contracts = self.known_tokens.contracts
         seals = self._seals if sealed else None
@@ -117,6 +119,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
         wallet: Wallet,
         *,
         evm: str | Sequence[str] = (),
+        evm_if_needed: Sequence[str] = (),
         network: bytes | None = None,
         sealed: bool = True,
         busy_s: float = BUSY_S,
@@ -129,6 +132,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
 
         `evm` lists RPC endpoints of the EVM chain, which are needed for deposits and claims. Unless
         `sealed` is False, orders stay encrypted until their position in the sequence is fixed.
+        Without `evm`, the endpoints in `evm_if_needed` answer `is_development`, and nothing else.
 
         If the network is busy, an order is retried for `busy_s` seconds, and `on_busy` is called on
         each retry. After that, `RefusedByNode` is raised and the order will not be executed.
@@ -158,6 +162,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
                         Chain.connect(endpoints, wallet, genesis)
                     )
                 trader = cls(nodes, genesis, wallet, chain, sealed=sealed)
+                trader._pin.endpoints = endpoints or evm_if_needed
                 await trader.learn_markets(status)
                 if join:
                     await stack.enter_async_context(trader._joining(join_s))
@@ -233,6 +238,14 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
         if self._chain is None:
             raise NoChain
         return self._chain
+
+    async def is_development(self) -> bool:
+        """Return whether the network runs on a development chain, whose tokens are worthless.
+
+        A node's word does not count. Your own EVM endpoint has to say so, or must have said so to
+        this wallet before. Wallets from `outcry.testing` and `outcry devnet` know it already.
+        """
+        return await self._pin.is_development()
 
     # Accounts
 

@@ -140,7 +140,9 @@ class Wallet:
     def _keep_records_beside(self, path: Path) -> None:
         if self._file == path.absolute():
             return
+        networks = self.store("networks")
         self._file, self._stores = path.absolute(), {}
+        networks.copy_to(self.store("networks"))
         self._stores["under-way"] = store = dataclasses.replace(
             self.store("under-way"), allow_unrecorded=self._allow_unrecorded
         )
@@ -150,7 +152,8 @@ class Wallet:
     def store(self, name: StoreName) -> RecordStore:
         """The records in the folder `<wallet file>.<name>`.
 
-        If the wallet has no file, they last as long as this object.
+        If the wallet has no file, they last as long as this object. Saving the wallet to a file
+        takes the records of `networks` along, so ask for that store anew at each use.
         """
         if name not in self._stores:
             self._stores[name] = wallet_store(self._file, name)
@@ -173,7 +176,9 @@ class Wallet:
 
     def with_new_trading_key(self) -> "Wallet":
         """Return a copy of the wallet with a new trading key, which you then have to authorize."""
-        return Wallet(self.evm.secret, secrets.token_bytes(SECRET_BYTES), self.spending)
+        made = Wallet(self.evm.secret, secrets.token_bytes(SECRET_BYTES), self.spending)
+        self.store("networks").copy_to(made.store("networks"))
+        return made
 
     def sign_transaction(self, fields: dict[str, Any]) -> bytes:
         """Sign an EVM transaction given in eth-account's format, and return its raw bytes."""

@@ -12,6 +12,7 @@ from contextlib import AsyncExitStack, asynccontextmanager
 import trio
 
 from outcry.client import RefusedByNode, Trader, Viewer, Wallet
+from outcry.client.pinning.network import note_development
 from outcry.devnet.cluster import Cluster, Progress
 from outcry.devnet.faults import DevnetFault, NotReadyInTime
 from outcry.exchange.types.network import NetworkGenesis
@@ -29,7 +30,9 @@ Deposits = Sequence[tuple[bytes, int]]
 
 def wallet_of(name: str, network: bytes) -> Wallet:
     """The wallet that stands for a name: the same whenever it is asked for on one network."""
-    return Wallet.from_hex(digest("outcry/devnet-trader/1", network, name.encode()).hex())
+    wallet = Wallet.from_hex(digest("outcry/devnet-trader/1", network, name.encode()).hex())
+    note_development(wallet, network)
+    return wallet
 
 
 @asynccontextmanager

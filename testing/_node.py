@@ -15,6 +15,7 @@ import trio
 from msgspec.structs import replace
 
 from outcry.client import Amount, UnknownSymbol, Wallet, parse_address, units
+from outcry.client.pinning.network import note_development
 from outcry.client.synchronous import Viewer
 from outcry.devnet.faults import DevnetFault, NotReadyInTime
 from outcry.devnet.layout import Layout
@@ -121,6 +122,7 @@ class LocalNode:
         Errors: any error from `deposit`.
         """
         wallet = Wallet.create()
+        note_development(wallet, self.genesis.network_id())
         self.deposit(wallet.address, **balances)
         return wallet
 
