@@ -311,6 +311,11 @@ class Node:
         if self.ledger.due_ms:  # else they come anyway
             self._waker.want_blocks()
 
+    def want_checkpoint(self) -> None:
+        """See `node.api.node_interface`."""
+        self.want_blocks()
+        self.clock.want_checkpoint()
+
     def closed(self) -> RemoteFault | None:
         """Why no orders are taken; None while the vault lives and execution keeps up."""
         if self.anchor is not None and self.anchor.is_stopped:

@@ -34,6 +34,10 @@ class VirtualClock(Clock):
         self._now_ms = now_ms
         self._woken = trio.Event()
         self._idle = trio.Event()
+        self.checkpoint_wanted = trio.Event()
+
+    def want_checkpoint(self) -> None:
+        self.checkpoint_wanted.set()
 
     def now_ms(self) -> int:
         return self._now_ms

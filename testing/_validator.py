@@ -13,6 +13,7 @@ from outcry.exchange.money.overdue import OverdueRollups
 from outcry.node.api.server import open_port
 from outcry.node.config import Config, split_listen
 from outcry.node.directory import DIRECTORY_NAME, load_directory
+from outcry.node.execution.executor import CHECKPOINT_HEIGHTS
 from outcry.node.execution.feed import BlockUpdate
 from outcry.node.keys import NodeKeys
 from outcry.node.node import Node
@@ -54,6 +55,15 @@ class Validator:
                 moved_ms += ms
                 await self._step(ms)
                 await self._settle_without_vault()
+
+    async def make_checkpoints(self) -> None:
+        """Make empty blocks up to a signed state whenever a client waits for one."""
+        while True:
+            await self._clock.checkpoint_wanted.wait()
+            self._clock.checkpoint_wanted = trio.Event()
+            async with self._turn:
+                while self.height % CHECKPOINT_HEIGHTS and not self.node.checkpoint(self.height):
+                    await self._observe([])
 
     async def report_deposits(self, deposits: Sequence[tuple[bytes, int, int]]) -> None:
         """Report (account, token, units) as if a vault had them; until they are credited."""
@@ -137,5 +147,6 @@ async def open_validator(config: Config, keys: NodeKeys, now_ms: int) -> AsyncIt
         await nursery.start(validator.follow_blocks)
         await nursery.start(node.run)
         await nursery.start(api.serve, node)
+        nursery.start_soon(validator.make_checkpoints)
         yield validator
         nursery.cancel_scope.cancel()

@@ -56,6 +56,9 @@ class Clock:
         step_ns, self._step_ns = self._step_ns, 0
         return step_ns // _NS_PER_MS
 
+    def want_checkpoint(self) -> None:
+        """Hear that a client waits for a signed state. Passing time brings one by itself."""
+
     async def wait(self, woken: trio.Event, pause_ms: int) -> None:
         """Wait until `woken` is set, or this clock is so much later."""
         with trio.move_on_after(max(0, pause_ms) / 1_000):

@@ -85,6 +85,9 @@ class NodeInterface(Protocol):
     def want_blocks(self) -> None:
         """Wake the network if it rests: a client waits for a later height."""
 
+    def want_checkpoint(self) -> None:
+        """Have blocks made until validators sign a state: a client waits for a proof."""
+
     def closed(self) -> RemoteFault | None:
         """Why no orders are taken; None while they are."""
 

@@ -205,7 +205,7 @@ async def signed_proof(node: NodeInterface, address: bytes) -> accounts.SignedPr
     Errors: `UnknownAccount`.
     """
     while True:
-        node.want_blocks()
+        node.want_checkpoint()
         height = node.exchange.height
         if height % CHECKPOINT_HEIGHTS == 0 or node.checkpoint(height) is not None:
             proof = account_proof(node, address)

@@ -57,5 +57,5 @@ class SignedStates:
             for proof, record, index, path in reversed(candidates.values()):
                 if signed := with_signatures(self._node, proof):
                     return signed, hexed(codec.encode(record)), index, hexed_path(path)
-            self._node.want_blocks()
+            self._node.want_checkpoint()
             await trio.sleep(LOOK_S)

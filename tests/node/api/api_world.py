@@ -256,6 +256,8 @@ class LocalNode:
     def want_blocks(self):
         self.wishes += 1
 
+    want_checkpoint = want_blocks
+
     def closed(self) -> RemoteFault | None:
         return self.why_closed
 
