@@ -225,16 +225,15 @@ class ForgedMessage(ClientFault, code="E457"):
 
 
 class AccountUnproven(ClientFault, code="E458"):
-    """A node does not prove which keys an account has.
+    """A node does not prove an account's keys, balances or name.
 
-    Nothing was encrypted for them.
+    Nothing was signed or encrypted that depends on them.
     """
 
     def __init__(self, endpoint: str, account: bytes, reason: str) -> None:
         super().__init__(
-            f"{_where(endpoint)} does not prove which keys 0x{account.hex()} has ({reason}): "
-            "others could read what is encrypted for them; use another node, or try again in a "
-            "minute"
+            f"{_where(endpoint)} does not prove the state of account 0x{account.hex()} "
+            f"({reason}); use another node, or try again in a minute"
         )
 
 

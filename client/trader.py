@@ -29,6 +29,7 @@ from outcry.client.aliases import TraderAliases
 from outcry.client.background import beside, shielded_beside
 from outcry.client.envelopes.joiner import Joiner
 from outcry.client.envelopes.joining import JOIN_S, JOIN_S_MAX
+from outcry.client.envelopes.proofs import Proofs
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission, Submitter
 from outcry.client.envelopes.versions import VersionWatch
 from outcry.client.evm.chain import Chain
@@ -101,6 +102,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
         self._pin = NetworkPin(wallet, genesis)
         if chain is not None:
             chain._contracts = self.known_tokens.contracts
+        self._proofs = Proofs(nodes, genesis, self.validators_proven, wallet)
         seals = self._seals if sealed else None
         self._submitter = Submitter(nodes, wallet, genesis, seals, self._bond_witnesses)
         self._submitter.is_perpetual = lambda market: self._known.terms(market) is not None

@@ -55,6 +55,7 @@ if TYPE_CHECKING:  # methods that need more than answers import it: see `client.
     from contextlib import AbstractAsyncContextManager
 
     from outcry.answers.queries import Query, Response
+    from outcry.client.envelopes.proofs import Proofs, ProvenAccount
     from outcry.client.envelopes.sealing import Seals
     from outcry.client.files import Progress
     from outcry.client.ledger.reading import OwnerLedger
@@ -102,6 +103,12 @@ class Viewer(Listener, AccountOrderQueries, ViewerFeatures):
         if first is None:
             return None
         return Seals(self._nodes, first, self.network, self.genesis.epoch_ms)
+
+    @cached_property
+    def _proofs(self) -> Proofs:
+        from outcry.client.envelopes.proofs import Proofs
+
+        return Proofs(self._nodes, self.genesis, self.validators_proven)
 
     @classmethod
     @asynccontextmanager
@@ -269,9 +276,16 @@ class Viewer(Listener, AccountOrderQueries, ViewerFeatures):
 
         Errors: ValueError if the node does not provide a valid proof.
         """
-        from outcry.client.envelopes.proofs import proven_counter
+        return await self._proofs.counter(tag)
 
-        return await proven_counter(self._nodes, self.genesis, self.validators_proven, tag)
+    async def proven_account(self, address: bytes) -> ProvenAccount | None:
+        """Return an account's balances, keys and name from a state that validators signed.
+
+        This waits for their next checkpoint. It returns None if the node knows no such account.
+
+        Errors: `AccountUnproven`, also if the state is older than one that was proven before.
+        """
+        return await self._proofs.account(address)
 
     async def markets(self) -> list[views.MarketView]:
         """Return all open spot markets, and refresh the client's list of markets and tokens.

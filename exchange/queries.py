@@ -194,7 +194,7 @@ class Queries:
         return account.index, self._tree.leaf(account.index), self._tree.proof(account.index)
 
     def account_content(self, address: bytes) -> bytes:
-        """What the leaf of an account is the digest of; see `exchange.money.accounts.keys_in`.
+        """What the leaf of an account is the digest of; see `Account.content`.
 
         Errors: `UnknownAccount`.
         """

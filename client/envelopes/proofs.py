@@ -1,18 +1,25 @@
 """Verifies state proofs, such as of an account's keys, so that no node can forge them.
 
+    account = await proofs.account(address)      # None if the node says that there is none
+    marks = await proofs.counter("marks")
+
 A node shows the account's part of the exchange's state, its path to the state root, and the
-validators' signatures under that. The validators are proven as for sealed orders.
+validators' signatures under that. The validators are proven as for sealed orders. A node could
+still replay a true proof of an earlier state, so none counts that is older than one seen before.
 """
 
 from collections.abc import Awaitable, Callable
-from typing import Any, Final
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 import msgspec
 
 from outcry.answers.accounts import SignedProofView
-from outcry.client.faults import AccountUnproven, RefusedByNode
+from outcry.client.faults import AccountUnproven, RecordUnusable, RefusedByNode
 from outcry.client.transport.http import Nodes
-from outcry.exchange.money.accounts import KeyRecord, keys_in, leaf_of
+from outcry.exchange.money.accounts import KeyRecord, leaf_of
+from outcry.exchange.money.nonces import NonceWindow
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.hashing import digest
@@ -22,51 +29,137 @@ from outcry.primitives.skipping import have_signed
 from outcry.primitives.statement import statement
 from outcry.primitives.validator_set import CHECKPOINT_DOMAIN, Member, ValidatorSet
 
+if TYPE_CHECKING:
+    from outcry.client.wallet import Wallet
+
 _NOT_FOUND: Final = 404
 _STATE: Final = "outcry/state/1"
+_UNPROVEN: Final = (ValueError, *UNDECODABLE)
 
 Validators = Callable[[], Awaitable[ValidatorSet]]
 """Gives the present validators, as far as they are proven."""
 
 
-async def proven_keys(
-    nodes: Nodes, network: bytes, validators: Validators, account: bytes
-) -> list[KeyRecord] | None:
-    """The keys of the owner of a main account, also those that ended; None before a first deposit.
+@dataclass(frozen=True)
+class ProvenAccount:
+    """An account in a state that the validators have signed, after the block at `height`.
 
-    Errors: `AccountUnproven`, `KeysUnproven`, `RefusedByNode`, `NodeUnreachable`, `NodeMisbehaved`.
+    `free` and `reserved` are units by token, up to the last one that it holds. A main account has
+    the `keys` of its owner, also those that have ended, the owner's `name`, and the `sequence` of
+    its last authorization, which is -1 before the first.
     """
-    fault = None
-    for _ in tuple(nodes.endpoints):
-        try:
-            view = await nodes.get(_path(account), SignedProofView)
-        except RefusedByNode as refused:
-            if refused.status == _NOT_FOUND:
-                return None
-            raise
-        try:
-            owner, keys = _checked(view, await validators(), network)
-            if owner == account:
-                return keys
-            reason = "it shows another account"
-        except (ValueError, *UNDECODABLE) as error:
-            reason = str(error)
-        fault = AccountUnproven(nodes.endpoints[0], account, reason)
-        nodes.demote(nodes.endpoints[0])
-    assert fault is not None, "there is an endpoint"
-    raise fault
+
+    height: int
+    address: bytes
+    owner: bytes
+    subaccount: int
+    free: list[int]
+    reserved: list[int]
+    sequence: int
+    keys: list[KeyRecord]
+    name: str
+
+    def key(self, public: bytes) -> KeyRecord | None:
+        """The trading key `public`, if the account lists it."""
+        return next((one for one in self.keys if one.key == public), None)
+
+    def has_used(self, public: bytes, nonce: int) -> bool:
+        """Whether a trading key's nonce is used, or too low to be used any more."""
+        if (key := self.key(public)) is None:
+            return False
+        window = NonceWindow()
+        window.next, window.gaps = key.next_nonce, int.from_bytes(key.nonces)
+        return nonce < window.next and not window.is_free(nonce)
 
 
-async def proven_counter(
-    nodes: Nodes, genesis: NetworkGenesis, validators: Validators, tag: str
-) -> list[Any] | None:
-    """What the counters of a signed state have behind this tag; None if they have no such item.
+class _Position(NamedTuple):
+    """Where a state lies in the chain. The epoch comes first: with the keys of a past one, a
+    thief could sign a height that the chain never reaches."""
 
-    Errors: ValueError if the node does not prove them; `KeysUnproven`, `RefusedByNode`,
-    `NodeUnreachable`, `NodeMisbehaved`.
-    """
-    view = await nodes.get(_path(genesis.exchange.fee_account), SignedProofView)  # is always there
-    return signed_counter(view, await validators(), genesis.network_id(), tag)
+    epoch: int
+    height: int
+
+
+class Proofs:
+    """Fetches proofs from nodes, and accepts none that is older than an earlier one."""
+
+    def __init__(
+        self,
+        nodes: Nodes,
+        genesis: NetworkGenesis,
+        validators: Validators,
+        wallet: "Wallet | None" = None,
+    ) -> None:
+        """With a `wallet`, the proofs of its other programs count as earlier ones."""
+        self._nodes = nodes
+        self._network = genesis.network_id()
+        self._fee_account = genesis.exchange.fee_account  # is always there
+        self._validators = validators
+        self._wallet, self._key = wallet, f"{self._network.hex()}/proven"
+        self._newest = _Position(0, 0)
+
+    async def account(self, address: bytes) -> ProvenAccount | None:
+        """An account as the first node proves it that can.
+
+        None if a node says that it has never received a deposit, which cannot be proven.
+        Errors: `AccountUnproven`, `KeysUnproven`, `RefusedByNode`, `NodeUnreachable`,
+        `NodeMisbehaved`.
+        """
+        nodes, fault = self._nodes, None
+        for _ in tuple(nodes.endpoints):
+            try:
+                return _account_in(await self.state(address), address, self._network)
+            except RefusedByNode as refused:
+                if refused.status == _NOT_FOUND:
+                    return None
+                raise
+            except _UNPROVEN as error:
+                fault = AccountUnproven(nodes.endpoints[0], address, str(error))
+                nodes.demote(nodes.endpoints[0])
+        assert fault is not None, "there is an endpoint"
+        raise fault
+
+    async def keys(self, address: bytes) -> list[KeyRecord] | None:
+        """The keys of the owner of a main account. See `account`."""
+        found = await self.account(address)
+        return None if found is None else found.keys
+
+    async def counter(self, tag: str) -> list[Any] | None:
+        """What the counters of a signed state have behind this tag; None if they have no such item.
+
+        Errors: those of `state`.
+        """
+        return counter_in(await self.state(), tag)
+
+    async def state(self, address: bytes | None = None) -> SignedProofView:
+        """A state that the validators have signed, with an account's unchecked path to its root.
+
+        Errors: ValueError if the node does not prove it, or if it is older than an earlier one;
+        `KeysUnproven`, `RefusedByNode`, `NodeUnreachable`, `NodeMisbehaved`.
+        """
+        floor = self._floor()  # before the request, which a later one may overtake
+        view = await self._nodes.get(_path(address or self._fee_account), SignedProofView)
+        known, height = await self._validators(), view.proof.height
+        _check_signed(view, known, self._network)
+        if _Position(view.epoch, height) < floor:
+            raise ValueError(f"it shows block {height}, and block {floor.height} was proven before")
+        self._raise_floor(_Position(min(view.epoch, known.epoch), height))
+        return view
+
+    def _floor(self) -> _Position:
+        if self._wallet is not None:
+            with suppress(RecordUnusable):  # the next proof replaces a damaged record
+                stored = self._wallet.store("networks").get(self._key, _Position)
+                self._newest = max(self._newest, stored or self._newest)
+        return self._newest
+
+    def _raise_floor(self, position: _Position) -> None:
+        if position <= self._floor():
+            return
+        self._newest = position
+        if self._wallet is not None:
+            with suppress(RecordUnusable):  # a wallet in a read-only folder can still trade
+                self._wallet.store("networks").put(self._key, position)
 
 
 def signed_counter(
@@ -74,6 +167,11 @@ def signed_counter(
 ) -> list[Any] | None:
     """The item with this tag in a proof's counters. Errors: ValueError unless they are signed."""
     _check_signed(view, known, network)
+    return counter_in(view, tag)
+
+
+def counter_in(view: SignedProofView, tag: str) -> list[Any] | None:
+    """The item with this tag in the counters of a state whose signatures were checked."""
     counters = msgspec.msgpack.decode(_bytes(view.proof.counters))
     return next((item[1:] for item in counters if type(item) is list and item[:1] == [tag]), None)
 
@@ -92,16 +190,22 @@ def founders(genesis: NetworkGenesis) -> ValidatorSet:
     return ValidatorSet(0, members)
 
 
-def _checked(
-    view: SignedProofView, known: ValidatorSet, network: bytes
-) -> tuple[bytes, list[KeyRecord]]:
-    """The owner and the keys that a node shows. Errors: ValueError, and those of `UNDECODABLE`."""
+def _account_in(view: SignedProofView, address: bytes, network: bytes) -> ProvenAccount:
+    """Decode `Account.content` from a signed state. Errors: those of `_UNPROVEN`."""
     proof = view.proof
     content, accounts = _bytes(proof.content), _bytes(proof.accounts_root)
     if not is_leaf(accounts, proof.index, leaf_of(network, content), proof.path):
         raise ValueError("the account is not in that state")
-    _check_signed(view, known, network)
-    return keys_in(content)
+    shown, _, owner, number, free, reserved, sequences, _, keys, *rest = msgspec.msgpack.decode(
+        content
+    )
+    if shown != address:
+        raise ValueError("it shows another account")
+    name = next((part for part in rest if isinstance(part, str)), "")
+    records = msgspec.convert(keys, list[KeyRecord])
+    return ProvenAccount(
+        proof.height, address, owner, number, free, reserved, sequences - 1, records, name
+    )
 
 
 def _check_signed(view: SignedProofView, known: ValidatorSet, network: bytes) -> None:

@@ -16,7 +16,7 @@ from outcry.chat.faults import KeyNotAuthorized, NotPermitted
 from outcry.chat.private import PrivateGroup, Said, seal_file
 from outcry.client._listening import MESSAGES_DEFAULT
 from outcry.client.amounts import milliseconds
-from outcry.client.envelopes.proofs import Validators, proven_keys
+from outcry.client.envelopes.proofs import Proofs, Validators
 from outcry.client.faults import NoSuchGroup
 from outcry.client.files import Progress, no_progress
 from outcry.client.private_chat._keeper import Happened, Identity, Keeper, open_keeper, room_called
@@ -298,7 +298,7 @@ async def open_private(
 ) -> AsyncIterator[Private]:
     """See `Trader.private`. It has its own connections, on which no sign-in names the owner."""
     async with aclosing(Nodes(nodes.endpoints)) as anonymous:
-        ask = partial(proven_keys, anonymous, me.network, validators)
+        ask = Proofs(anonymous, trader.genesis, validators).keys
         async with open_keeper(path, me, ask, Traffic(anonymous)) as keeper:
             yield Private(trader, me, keeper)
 

@@ -19,8 +19,6 @@ from collections import defaultdict
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
-import msgspec
-
 from outcry.exchange.money.nonces import NonceWindow
 from outcry.exchange.money.wallets import TokenIds, Wallets
 from outcry.exchange.types.faults import (
@@ -45,7 +43,6 @@ KEYS_PER_ACCOUNT_MAX = 32  # of an owner; another key, while none can be forgott
 ACCOUNTS_ITEMS_MAX = LEAVES_ITEMS_MAX  # a deposit for one more is consumed without credit
 UNDER_WAY_MS_MAX = 10_000  # block time; an account pays so long for voids of a key that ended
 _LEAF = "outcry/account/1"
-_KEYS_AT = 8  # among the parts of an account's content
 BROKER_SCOPES = Scope.TRADE | Scope.CHAT  # authorizing a broker's key for more: E250
 _ACTING = int(~Scope.CHAT)  # without any of it a key signs no envelopes, whatever is in them
 _NO_BROKER = int(~BROKER_SCOPES)
@@ -342,18 +339,6 @@ class KeyRecord(Record):
 def leaf_of(network: bytes, content: bytes) -> bytes:
     """An account's leaf in the state tree."""
     return digest(_LEAF, network, content)
-
-
-def keys_in(content: bytes) -> tuple[bytes, list[KeyRecord]]:
-    """Whose `Account.content` that is, and the keys in it.
-
-    Errors: those of `primitives.codec.UNDECODABLE`.
-    """
-    parts = msgspec.msgpack.decode(content, type=list[msgspec.Raw])
-    if len(parts) <= _KEYS_AT:
-        raise msgspec.ValidationError("an account has more parts")
-    address = msgspec.msgpack.decode(parts[0], type=bytes)
-    return address, msgspec.msgpack.decode(parts[_KEYS_AT], type=list[KeyRecord])
 
 
 def _check_restricted(key: TradingKey | None, request: Authorization) -> None:

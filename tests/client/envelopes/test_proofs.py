@@ -7,8 +7,8 @@ from typing import Any, TypeVar
 import msgspec
 import pytest
 
-from outcry.client import AccountUnproven, Viewer
-from outcry.client.envelopes.proofs import proven_keys
+from outcry.client import AccountUnproven, Trader, Viewer, Wallet
+from outcry.client.envelopes.proofs import Proofs
 from outcry.client.transport.http import Nodes
 from outcry.exchange.envelope import Scope
 from outcry.exchange.money.accounts import KeyRecord
@@ -44,7 +44,7 @@ async def keys(api: Furnished) -> AsyncIterator[Callable[..., Any]]:
             liar = Liar([api.url])
             liar.lie = lie
             try:
-                return await proven_keys(liar, viewer.network, viewer.validators_proven, account)
+                return await Proofs(liar, viewer.genesis, viewer.validators_proven).keys(account)
             finally:
                 await liar.aclose()
 
@@ -89,3 +89,31 @@ async def test_nor_show_those_of_somebody_else(api: Furnished, keys: Callable[..
     await keys(api.bob.address, others.update)
     with pytest.raises(AccountUnproven, match="another account"):
         await keys(api.alice.address, lambda told: told.update(others))
+
+
+async def test_no_program_of_a_wallet_takes_an_older_proof_than_one_of_them_has_seen(
+    outcry_node, tmp_path, monkeypatch
+):
+    outcry_node.wallet(USD=5).save(file := tmp_path / "wallet.json", "secret", light=True)
+    get, seen = Nodes.get, []
+
+    async def recording(nodes, path, shape, **parameters):
+        found = await get(nodes, path, shape, **parameters)
+        seen.extend([found] if path.endswith("/signed-proof") else [])
+        return found
+
+    async def replaying(nodes, path, shape, **parameters):
+        is_proof = path.endswith("/signed-proof")
+        return seen[0] if is_proof else await get(nodes, path, shape, **parameters)
+
+    monkeypatch.setattr(Nodes, "get", recording)
+    async with Trader.connect(outcry_node.url, Wallet.load(file, "secret")) as trader:
+        before = await trader.proven_account(trader.address)
+        await trader.confirm(await trader.authorize())
+        after = await trader.proven_account(trader.address)
+    assert (before.sequence, after.sequence, max(after.free)) == (-1, 0, 5_000_000)
+
+    monkeypatch.setattr(Nodes, "get", replaying)
+    async with Trader.connect(outcry_node.url, Wallet.load(file, "secret")) as trader:
+        with pytest.raises(AccountUnproven, match="was proven before"):
+            await trader.proven_account(trader.address)
