@@ -65,6 +65,18 @@ class RollupDetail(msgspec.Struct, frozen=True):
     withdrawals: list[LeafView]
 
 
+class RootPartsView(msgspec.Struct, frozen=True):
+    """What a rollup block's `root` is the digest of, under "outcry/state/1" and the network.
+
+    The vault has that root. So these parts prove to which network a vault belongs, and what the
+    counters were, without any validator's signature.
+    """
+
+    accounts_root: Hex32
+    history: Hex32
+    counters: Hex
+
+
 class SettlementView(msgspec.Struct, frozen=True):
     """The EVM chain and the vault of this network. `vault_block` is the EVM block in which the
     vault was created. `balance_table` is the CID of this node's table for emergency exits, if it

@@ -42,7 +42,13 @@ from outcry.exchange.due import NOW
 from outcry.exchange.protocol import decode_report
 from outcry.node.accounting.posting import before_block, with_postings
 from outcry.node.execution.batch import Batch, decode_batch
-from outcry.node.execution.marks import position_mark, reasons_mark, tree_mark, with_stored_reasons
+from outcry.node.execution.marks import (
+    parts_mark,
+    position_mark,
+    reasons_mark,
+    tree_mark,
+    with_stored_reasons,
+)
 from outcry.node.execution.recorder import recorders
 from outcry.node.execution.recording import chain_record, refused_whole, stored_wires
 from outcry.node.execution.rehearsal import is_failure_of_block, rehearse
@@ -323,6 +329,8 @@ class Execution:
         """What a restarted node has to find in the index after this block."""
         if result.rollup and (root := decode_terms(result.rollup.terms).validators) != SAME_TREE:
             yield tree_mark(root, self.exchange.validator_trees[root])
+        if result.rollup:
+            yield parts_mark(result.rollup.number, self.exchange.root_parts)
         if arranged.position is not None:
             yield position_mark(arranged.position)
         if arranged.block.handover is not None:

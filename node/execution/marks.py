@@ -1,4 +1,4 @@
-"""The marks in the index with which a node resumes in the middle of an epoch, or votes.
+"""The marks in the index with which a node resumes in the middle of an epoch, votes, or proves.
 
 Each is recorded in the transaction of its block, and replaces the previous one of its name.
 """
@@ -19,6 +19,9 @@ from outcry.storage import CARRIED_MARKS, IndexView
 POSITION_MARK: Final = "agreement/position"
 REASONS_MARK: Final = "election/reasons"
 TREE_MARK: Final = f"{CARRIED_MARKS}tree/"  # followed by the root in hex
+PARTS_MARK: Final = "rollup/parts/"  # followed by the number of the rollup block
+
+RootParts = tuple[bytes, bytes, bytes]
 
 log = structlog.get_logger(__name__)
 
@@ -64,6 +67,17 @@ def stored_stakers(index: IndexView, root: bytes) -> list[Staker] | None:
     """Return the validators of a tree that this node has seen in a rollup block or a snapshot."""
     wire = _read(index, TREE_MARK + root.hex())
     return None if wire is None else unpack_stakers(msgspec.msgpack.decode(wire, type=bytes))
+
+
+def parts_mark(number: int, parts: RootParts) -> tuple[str, bytes]:
+    """Return the mark of the `Exchange.root_parts` behind a rollup block's state root."""
+    return _mark(f"{PARTS_MARK}{number}", parts)
+
+
+def stored_parts(index: IndexView, number: int) -> RootParts | None:
+    """Return the parts of a rollup block's state root, if this node has recorded them."""
+    wire = _read(index, f"{PARTS_MARK}{number}")
+    return None if wire is None else msgspec.msgpack.decode(wire, type=RootParts)
 
 
 def _mark(name: str, value: object) -> tuple[str, bytes]:

@@ -6,10 +6,18 @@ import msgspec
 
 from outcry.answers.parameters import GivenNumber, Limit
 from outcry.answers.queries import Nothing
-from outcry.answers.settlement import LeafView, RollupDetail, Rollups, RollupView, SettlementView
+from outcry.answers.settlement import (
+    LeafView,
+    RollupDetail,
+    Rollups,
+    RollupView,
+    RootPartsView,
+    SettlementView,
+)
 from outcry.node.api.route import Call, Route
 from outcry.node.api.routes.markets import token_views
 from outcry.node.api.texts import hexed
+from outcry.node.execution.marks import stored_parts
 from outcry.node.faults import NotFound
 from outcry.node.settlement.tables import TABLE_PIN
 from outcry.primitives.ipfs.cid import to_text
@@ -28,6 +36,10 @@ class RollupQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     number: GivenNumber
     after: GivenNumber | None = None
     limit: Limit = LEAVES
+
+
+class RootPartsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    number: GivenNumber
 
 
 def rollup_view(row: RollupRow) -> RollupView:
@@ -68,6 +80,17 @@ async def read_rollup(call: Call[RollupQuery, Nothing]) -> RollupDetail:
     )
 
 
+async def read_root_parts(call: Call[RootPartsQuery, Nothing]) -> RootPartsView:
+    """Errors: `NotFound`, also for a rollup block from before this node joined."""
+    number = call.parameters.number
+    parts = await call.services.read(stored_parts, call.node.index, number)
+    if parts is None:
+        raise NotFound(
+            f"this node has not recorded the state of rollup block {number}; ask another node"
+        )
+    return RootPartsView(*map(hexed, parts))
+
+
 async def read_settlement(call: Call[Nothing, Nothing]) -> SettlementView:
     genesis = call.node.genesis
     rows = await call.services.read(call.node.index.rollups, 1)
@@ -92,6 +115,14 @@ SETTLEMENT_ROUTES = [
         read_rollup,
         RollupDetail,
         RollupQuery,
+    ),
+    Route(
+        "GET",
+        "/v1/rollups/{number}/root-parts",
+        "The parts of a rollup block's state root",
+        read_root_parts,
+        RootPartsView,
+        RootPartsQuery,
     ),
     Route(
         "GET",

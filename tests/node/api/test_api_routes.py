@@ -131,6 +131,16 @@ def test_own_trades_tell_the_role(api, client):
         assert [item["role"] for item in read(client, path)["trades"]] == [role]
 
 
+def test_the_parts_of_each_rollup_block_hash_to_its_state_root(api, client):
+    network = bytes.fromhex(read(client, "/v1/status")["network"].removeprefix("0x"))
+    rollups = read(client, "/v1/rollups")["rollups"]
+    assert rollups
+    for rollup in rollups:
+        told = read(client, f"/v1/rollups/{rollup['number']}/root-parts")
+        parts = [bytes.fromhex(told[name][2:]) for name in ("accounts_root", "history", "counters")]
+        assert "0x" + digest("outcry/state/1", network, *parts).hex() == rollup["root"]
+
+
 def test_withdrawals_come_with_a_proof_that_verifies(api, client):
     claims = read(client, f"/v1/accounts/{api.bob.hex}/withdrawals")["withdrawals"]
     assert [claim["units"] for claim in claims] == [700, 500]
