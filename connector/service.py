@@ -23,14 +23,21 @@ from outcry.connector.faults import ConnectorNodeOutdated, ConnectorPortTaken
 from outcry.connector.keys import Profile, check_key, watch_key
 from outcry.connector.server.dispatch import Dispatcher
 from outcry.connector.server.http import Server
-from outcry.connector.trading import balances, futures, history, positions, spot, user_data
+from outcry.connector.trading import balances, futures, history, income, positions, spot, user_data
 from outcry.connector.trading.context import AccountContext
 
 HOST = "127.0.0.1"
 JOIN_S = 0.01  # between two envelopes that are not full, while a bot's requests overlap
 
 API = Api(
-    market_data.API, balances.API, futures.API, history.API, positions.API, spot.API, user_data.API
+    market_data.API,
+    balances.API,
+    futures.API,
+    history.API,
+    income.API,
+    positions.API,
+    spot.API,
+    user_data.API,
 )
 
 

@@ -1,6 +1,6 @@
-"""Lists of past orders, fills and income. They come from a node, and are shown oldest first."""
+"""Lists of past orders and fills. They come from a node, and are shown oldest first."""
 
-from collections.abc import Awaitable, Callable, Iterator, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
 from itertools import dropwhile
 from typing import Any, TypeVar
@@ -9,30 +9,20 @@ from msgspec.structs import replace
 
 from outcry.answers.activity import AccountFillView
 from outcry.answers.parameters import ROWS_MAX
-from outcry.client.amounts import text
 from outcry.client.views import OrderView
 from outcry.connector.account.orders import OFF_BOOK_IDS, Order, off_book_height, with_ids
-from outcry.connector.api import ROWS_ITEMS_MAX, Api, Json, Limit, Natural, now_ms
+from outcry.connector.api import Api, Json, Limit, Natural, now_ms
 from outcry.connector.errors import ApiError, Code
 from outcry.connector.market_data.formats import period
 from outcry.connector.symbols import Symbol
 from outcry.connector.trading import views
 from outcry.connector.trading.context import AccountContext
-from outcry.features.perpetuals.types.responses import MarginEntryView
 
 PAGES_ITEMS_MAX = 100  # read for one request; then the bot is asked for a shorter period
 ROWS_DEFAULT = 500
 RECENT_MS = 7 * 86_400_000  # what futures list if no start is given, as at Binance
-FUNDING_SUMMED_MS = 3_600_000  # it is paid each minute, and bots read only one page of it
 
 API = Api()
-
-_INCOME_TYPES = {
-    "margin": "TRANSFER",
-    "funding": "FUNDING_FEE",
-    "collateral": "AUTO_EXCHANGE",
-    **dict.fromkeys(("debt", "profit share", "socialised"), "INSURANCE_CLEAR"),
-}
 
 Row = TypeVar("Row")
 Item = TypeVar("Item")
@@ -67,7 +57,7 @@ async def all_algo_orders(
     page: Limit = 1,
     limit: Limit = ROWS_DEFAULT,
 ) -> list[Json]:
-    times = _recent(start_time, end_time), end_time
+    times = recent_start(start_time, end_time), end_time
     orders = await _orders(context, symbol, lambda one: one.trigger, algo_id, *times, page * limit)
     return [views.algo_order(symbol, order) for order in orders[(page - 1) * limit :]]
 
@@ -112,69 +102,7 @@ async def fills_of(context: AccountContext, order: Order) -> list[AccountFillVie
         return [fill for fill in _identified(context, rows) if fill.origin == order.number]
 
     read = partial(trader.account_fills, trader.address, order.market, **span)
-    return await _scan(read, "height", select, PAGES_ITEMS_MAX * ROWS_MAX)
-
-
-@API.signed("GET /fapi/v1/income")
-async def income(
-    context: AccountContext,
-    *,
-    symbol: Symbol | None = None,
-    income_type: str | None = None,
-    start_time: Natural | None = None,
-    end_time: Natural | None = None,
-    page: Limit = 1,
-    limit: Limit = ROWS_ITEMS_MAX,
-) -> list[Json]:
-    trader = context.trader
-    sums: dict[object, tuple[str, MarginEntryView]] = {}
-
-    def add(entries: list[MarginEntryView]) -> list[object]:
-        """Add entries to the sums, and return the keys that are new."""
-        known = len(sums)
-        for key, kind, entry in _incomes(entries):
-            if income_type in (None, kind):
-                if key in sums:
-                    first = sums[key][1]
-                    entry = replace(entry, number=first.number, units=first.units + entry.units)
-                sums[key] = kind, entry
-        return list(sums)[known:]
-
-    read = partial(
-        trader.perpetuals.account_margin_history,
-        trader.address,
-        market=symbol.market if symbol else None,
-        **period(_recent(start_time, end_time), end_time),
-    )
-    await _scan(read, "number", add, page * limit + 1)
-    rows = sorted(sums.values(), key=lambda row: row[1].time_ms)
-    return [_income(context, *row) for row in rows[(page - 1) * limit : page * limit]]
-
-
-def _incomes(entries: list[MarginEntryView]) -> Iterator[tuple[object, str, MarginEntryView]]:
-    """Split entries into profit and commission. Those with equal keys are shown as one."""
-    for entry in entries:
-        kind = _INCOME_TYPES.get(entry.kind, "REALIZED_PNL")
-        if entry.units:
-            hour = entry.market, entry.time_ms // FUNDING_SUMMED_MS
-            yield (hour if entry.kind == "funding" else entry.number), kind, entry
-        if entry.fee:
-            yield ("fee", entry.number), "COMMISSION", replace(entry, units=-entry.fee)
-
-
-def _income(context: AccountContext, kind: str, entry: MarginEntryView) -> Json:
-    symbol = context.symbols.of_market(entry.market or "")
-    token = context.trader.known_tokens[entry.token]
-    return {
-        "symbol": symbol.name if symbol else "",
-        "incomeType": kind,
-        "income": text(entry.units, token),
-        "asset": token.symbol,
-        "info": entry.kind,
-        "time": entry.time_ms,
-        "tranId": entry.number,
-        "tradeId": "",
-    }
+    return await scan(read, "height", select, PAGES_ITEMS_MAX * ROWS_MAX)
 
 
 async def _orders(
@@ -200,10 +128,10 @@ async def _orders(
     read = partial(trader.account_orders, trader.address, market=symbol.market, closed=True)
     read = partial(read, merged=True, **period(start_time, end_time))
     way = "before" if start_time is None else "after"
-    return sorted(await _scan(read, "position", select, limit, way), key=lambda one: one.number)
+    return sorted(await scan(read, "position", select, limit, way), key=lambda one: one.number)
 
 
-async def _scan(
+async def scan(
     read: Callable[..., Awaitable[list[Row]]],
     cursor: str,
     select: Callable[[list[Row]], Sequence[Item]],
@@ -244,7 +172,7 @@ async def _fills_after(
     def select(rows: list[AccountFillView]) -> list[AccountFillView]:
         return [it for it in dropwhile(is_earlier, _identified(context, rows)) if it.number != last]
 
-    return await _scan(partial(read, after=max(height - 1, 0)), "height", select, limit)
+    return await scan(partial(read, after=max(height - 1, 0)), "height", select, limit)
 
 
 def _identified(context: AccountContext, fills: list[AccountFillView]) -> list[AccountFillView]:
@@ -253,5 +181,6 @@ def _identified(context: AccountContext, fills: list[AccountFillView]) -> list[A
     return [replace(one, origin=origin_of(one.order) or one.origin) for one in with_ids(fills)]
 
 
-def _recent(start_time: int | None, end_time: int | None) -> int:
+def recent_start(start_time: int | None, end_time: int | None) -> int:
+    """Return where a list of futures begins."""
     return (end_time or now_ms()) - RECENT_MS if start_time is None else start_time

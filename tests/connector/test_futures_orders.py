@@ -5,11 +5,13 @@ from decimal import Decimal
 
 import pytest
 
+from outcry.client.amounts import text
 from tests.connector.bot import events, limit, market, refusal
 
 pytestmark = pytest.mark.long
 
 ORDER, ALGO, BATCH = "/fapi/v1/order", "/fapi/v1/algoOrder", "/fapi/v1/batchOrders"
+HOUR_S = 3_600
 BTC = {"symbol": "BTCUSD"}
 STOP = BTC | {"algoType": "CONDITIONAL", "type": "STOP_MARKET", "side": "BUY"}
 
@@ -42,9 +44,31 @@ async def test_a_stop_closes_a_leveraged_short_and_the_income_explains_the_balan
     [trade] = await bot.get("/fapi/v1/userTrades", **BTC, orderId=finished["actualOrderId"])
     assert trade["realizedPnl"] == updates[3]["o"]["rp"] == "-40"
     assert [one["pa"] for one in account["a"]["P"]] == ["0.000"]
+    outcry_node.advance(2 * HOUR_S, step=HOUR_S)  # funding is booked when its hour has ended
     income, [balance] = await bot.get("/fapi/v1/income"), await bot.get("/fapi/v2/balance")
     assert sum(Decimal(one["income"]) for one in income) == Decimal(balance["balance"])
     assert account["a"]["B"][0]["wb"] == balance["balance"]
+
+
+async def test_a_row_of_funding_is_the_same_in_every_answer(bot, maker, owner, outcry_node):
+    def funding(**others):
+        return bot.get("/fapi/v1/income", incomeType="FUNDING_FEE", **others)
+
+    await go_short(bot, maker)
+    outcry_node.advance(HOUR_S - outcry_node.time_ms // 1_000 % HOUR_S + 5, step=HOUR_S)
+    start_ms, answers = outcry_node.time_ms, []
+    for seconds in 130, 130, HOUR_S:
+        outcry_node.advance(seconds, step=8 if seconds < HOUR_S else HOUR_S)
+        answers.append(await funding(startTime=start_ms))
+
+    early, later, [row] = answers
+    assert early == later == []
+    assert await funding(startTime=row["time"], endTime=row["time"], limit=1) == [row]
+    assert await funding(startTime=start_ms, endTime=row["time"] - 1) == []
+    hour = {"start_ms": row["time"] - 1_000 * HOUR_S, "end_ms": row["time"]}
+    paid = await owner.perpetuals.account_margin_history(owner.address, **hour)
+    assert len(paid) > 1
+    assert row["income"] == text(sum(one.units for one in paid), owner.grid("BTC-PERP").quote)
 
 
 async def test_a_stop_that_has_to_wait_for_offers_stays_one_order(bot, maker, outcry_node):
