@@ -1,7 +1,7 @@
 """The connector's trading key, which can trade for one account but never withdraw.
 
-It is stored beside the wallet without a passphrase, like the secret in a bot's settings. So a
-running connector needs neither the wallet's file nor its passphrase.
+It is stored beside the wallet, together with the bots' credentials, in a keystore of its own. So a
+running connector needs neither the wallet's file nor the wallet's passphrase.
 """
 
 from collections.abc import Callable
@@ -18,12 +18,14 @@ from outcry.client.wallet import Wallet
 from outcry.connector.credentials import Credentials
 from outcry.connector.faults import ConnectorKeyInvalid, ConnectorKeyTooStrong
 from outcry.exchange.types.scopes import Scope, scope_text
+from outcry.primitives import keystore
 from outcry.primitives.text.wording import duration_text
 
 WARNING_MS = 3 * 86_400_000  # so long before the key expires, warnings begin
 CHECK_S = 3_600.0  # between two checks of the key, and so between two warnings
 
 _HARMLESS = Scope.TRADE | Scope.CHAT
+_ENTRY = "connector"  # in the keystore
 
 
 class StoredKey(msgspec.Struct, frozen=True):
@@ -36,38 +38,88 @@ class StoredKey(msgspec.Struct, frozen=True):
         return Wallet.from_hex(self.secret.hex())
 
 
-class Profile:
-    """The connector's records for one account of one network, in a wallet's store."""
+class _Secrets(msgspec.Struct, frozen=True):
+    credentials: Credentials
+    key: StoredKey | None
 
-    def __init__(self, store: RecordStore, network: bytes, account: str) -> None:
+
+class Profile:
+    """The connector's records for one account of one network, in a wallet's store.
+
+    `passphrase` is called at most once, with whether the keystore is about to be created.
+    Errors of all methods: `RecordUnusable`, `KeystoreUnreadable`, `WrongPassphrase`.
+    """
+
+    def __init__(
+        self, store: RecordStore, network: bytes, account: str, passphrase: Callable[[bool], str]
+    ) -> None:
         self.store = store
         self.name = f"{network.hex()[:16]}-{account}"
+        self._file = f"{self.name}/keystore.json"
+        self._ask = passphrase
+        self._passphrase: str | None = None
+        self._secrets: _Secrets | None = None
 
     def credentials(self) -> Credentials:
         """Return the bots' credentials, which are created at the first call."""
-        name = f"{self.name}/credentials"
-        while (found := self.store.get(name, Credentials)) is None:
-            self.store.put_if(name, Credentials.create(), lambda: not self.store.has(name))
-        return found
+        if (secrets := self._open()) is None:
+            with self.store.locked(self._file):
+                secrets = self._open() or self._save(_Secrets(Credentials.create(), None))
+        return secrets.credentials
 
     def key(self) -> StoredKey | None:
         """Return the key, or None before `authorize`."""
-        return self.store.get(f"{self.name}/key", StoredKey)
+        return secrets.key if (secrets := self._open()) else None
 
     async def authorize(self, owner: Trader, valid_s: float) -> StoredKey:
         """Renew the key for the owner's account. If there is none or it was revoked, create one.
 
+        If the wallet's file now holds another account, the bots' credentials are replaced too.
         Errors: those of `Trader.confirm`.
         """
         key, account = self.key(), await owner.account(owner.address)
-        listed = account.key(key.wallet().trading.public) if key else None
+        is_same_account = key is not None and key.account == owner.address
+        credentials = self.credentials() if is_same_account else Credentials.create()
+        listed = account.key(key.wallet().trading.public) if key and is_same_account else None
         if key is None or listed is None or not listed.scope:
             key = StoredKey(owner.address, Wallet.create().evm.secret)
+        self._get_passphrase()  # without one, no key is authorized
         wallet = key.wallet()
         public, broker = wallet.trading.public, wallet.account
         await owner.confirm(await owner.authorize(Scope.TRADE, valid_s, public, broker=broker))
-        self.store.put(f"{self.name}/key", key)
+        if key != self.key():
+            self._save(_Secrets(credentials, key))
         return key
+
+    def _open(self) -> _Secrets | None:
+        if self._secrets is None:
+            if (locked := self.store.read(self._file)) is not None:
+                path = str(self.store.path(self._file))
+                entries = keystore.unlock(locked, self._get_passphrase(), name=path)
+                self._secrets = msgspec.json.decode(entries[_ENTRY], type=_Secrets)
+            self._encrypt_plain_records()
+        return self._secrets
+
+    def _encrypt_plain_records(self) -> None:
+        """Move into the keystore what earlier releases have stored without a passphrase."""
+        names = f"{self.name}/credentials", f"{self.name}/key"
+        if self._secrets is None and any(map(self.store.has, names)):
+            credentials = self.store.get(names[0], Credentials) or Credentials.create()
+            self._save(_Secrets(credentials, self.store.get(names[1], StoredKey)))
+        for name in names:
+            self.store.remove(name)
+
+    def _save(self, secrets: _Secrets) -> _Secrets:
+        entries, rounds = {_ENTRY: msgspec.json.encode(secrets)}, keystore.SCRYPT_ROUNDS
+        locked = keystore.lock(entries, self._get_passphrase(), scrypt_n=rounds)
+        self.store.write(self._file, locked)
+        self._secrets = secrets
+        return secrets
+
+    def _get_passphrase(self) -> str:
+        if self._passphrase is None:
+            self._passphrase = self._ask(self.store.read(self._file) is None)
+        return self._passphrase
 
 
 async def check_key(trader: Trader, warn: Callable[[str], None]) -> KeyView:
@@ -77,8 +129,9 @@ async def check_key(trader: Trader, warn: Callable[[str], None]) -> KeyView:
     """
     if not trader.acts_for_others:
         raise ConnectorKeyTooStrong("the wallet owns the account, so it can withdraw")
-    key = (await trader.account(trader.address)).key(trader.wallet.trading.public)
-    if key is None or not key.scope & Scope.TRADE:
+    account = await trader.account(trader.address)
+    key = account.key(trader.wallet.trading.public)
+    if key is None or not key.scope & Scope.TRADE or key.subaccount not in (0, account.subaccount):
         raise ConnectorKeyInvalid("the connector's key may not trade for this account")
     if key.scope & ~_HARMLESS:
         raise ConnectorKeyTooStrong(f"the key has the scopes {scope_text(key.scope)}")

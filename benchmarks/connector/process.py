@@ -1,6 +1,7 @@
 """A connector in a process of its own, for a trader of a development network."""
 
 import json
+import os
 import subprocess
 import sys
 from collections.abc import AsyncIterator
@@ -15,8 +16,10 @@ from outcry.client.wallet import AUTHORIZED_S
 from outcry.connector.credentials import Credentials
 from outcry.connector.keys import Profile
 from outcry.devnet.cluster import Cluster
+from outcry.node.passphrase import PASSPHRASE_VARIABLE
 
 DEPOSIT_TOKENS = 50_000
+PASSPHRASE = "development"  # of the connector's key
 
 
 @asynccontextmanager
@@ -32,7 +35,7 @@ async def funded(cluster: Cluster, number: int, token: str) -> AsyncIterator[Tra
 
 async def prepare(owner: Trader, wallet: Path) -> Credentials:
     """Authorize the connector's key. The wallet's file itself need not exist."""
-    profile = Profile(wallet_store(wallet, "connector"), owner.network, "0")
+    profile = Profile(wallet_store(wallet, "connector"), owner.network, "0", lambda _: PASSPHRASE)
     await profile.authorize(owner, AUTHORIZED_S)
     return profile.credentials()
 
@@ -44,8 +47,9 @@ async def connector_process(
     """Yield the process id and the URL of a connector that is ready, and kill it at the end."""
     options = "--node", node, "--wallet", str(wallet), "--port", str(port), "--json"
     command = [sys.executable, "-m", "outcry.cli.main", "connector", "run", *options]
+    environment = os.environ | {PASSPHRASE_VARIABLE: PASSPHRASE}
     process = await trio.to_thread.run_sync(
-        lambda: subprocess.Popen(command, stdout=subprocess.PIPE)
+        lambda: subprocess.Popen(command, stdout=subprocess.PIPE, env=environment)
     )
     with process:
         try:

@@ -13,10 +13,18 @@ import typer
 from outcry.cli.account_names import address_of
 from outcry.cli.connect import as_trader, as_viewer, open_wallet
 from outcry.cli.option_groups import App, TraderOptions
-from outcry.cli.options import days_in, endpoints, is_number, span
+from outcry.cli.options import (
+    WALLET_PASSPHRASE_VARIABLE,
+    days_in,
+    endpoints,
+    is_number,
+    passphrase,
+    span,
+)
 from outcry.cli.output import instant, print_json, print_json_line, say
 from outcry.cli.page import PORT_NUMBER_MAX
 from outcry.cli.wallet.api_key import DAYS_DEFAULT, SECONDS_PER_DAY
+from outcry.node.passphrase import PASSPHRASE_VARIABLE, given_passphrase
 
 if TYPE_CHECKING:
     from contextlib import AbstractAsyncContextManager
@@ -53,9 +61,9 @@ def serve(
 ) -> None:
     """Serve Binance's spot and futures APIs for one account, until Ctrl-C.
 
-    The first run opens your wallet to authorize a key that can trade but never withdraw; later runs
-    need no passphrase. To use an API key instead, give its file as --wallet and the account's
-    address as --account.
+    The first run opens your wallet to authorize a key that can trade but never withdraw. Later runs
+    need only that key's own passphrase. To use an API key instead, give its file as --wallet and
+    the account's address as --account.
     """
     import trio
 
@@ -176,6 +184,7 @@ def _prepare(
             key = _authorize(options, DAYS_DEFAULT)
             say(f"authorized a key that can trade for {DAYS_DEFAULT:g} days, but never withdraw")
         wallet, account = key.wallet(), key.account
+    profile.credentials()  # any question for a passphrase comes before the connection
 
     @asynccontextmanager
     async def connect() -> "AsyncIterator[Trader]":
@@ -200,7 +209,15 @@ def _profile(options: TraderOptions, network: bytes, address: bytes = b"") -> "P
     from outcry.connector.keys import Profile
 
     account = address.hex() or str(int(options.account))
-    return Profile(wallet_store(options.wallet, "connector"), network, account)
+    return Profile(wallet_store(options.wallet, "connector"), network, account, _passphrase)
+
+
+def _passphrase(is_new: bool) -> str:
+    """Return the passphrase of the connector's keystore. The wallet's variable is the fallback."""
+    for variable in PASSPHRASE_VARIABLE, WALLET_PASSPHRASE_VARIABLE:
+        if (given := given_passphrase(variable, _warn)) is not None:
+            return given
+    return passphrase(confirm=is_new, of="the connector's key")
 
 
 def _make_output_private() -> None:

@@ -9,7 +9,9 @@ from httpx_ws import aconnect_ws
 from wsproto.utilities import LocalProtocolError
 
 from outcry.client import Trader
+from outcry.client.store import wallet_store
 from outcry.connector.api import now_ms
+from outcry.connector.keys import Profile
 from outcry.connector.service import JOIN_S, open_connector
 from tests.waiting import WAIT_S
 
@@ -67,6 +69,12 @@ class Bot:
         key = (await self.post(route))["listenKey"]
         async with self.socket(f"{'/fstream' if futures else ''}/ws/{key}") as socket:
             yield socket
+
+
+def profile_in(folder, network, passphrase="secret"):
+    """The records of the main account's connector, beside wallet.json in this folder."""
+    store = wallet_store(folder / "wallet.json", "connector")
+    return Profile(store, network, "0", lambda _: passphrase)
 
 
 def http_client():

@@ -3,11 +3,10 @@ from contextlib import asynccontextmanager
 import pytest
 
 from outcry.client import Trader
-from outcry.client.store import wallet_store
 from outcry.client.wallet import AUTHORIZED_S
 from outcry.connector.account import sender
-from outcry.connector.keys import Profile
-from tests.connector.bot import running
+from outcry.primitives import keystore
+from tests.connector.bot import profile_in, running
 from tests.waiting import WAIT_S
 
 
@@ -37,7 +36,8 @@ async def owner(outcry_node):
 async def profile(owner, tmp_path, monkeypatch):
     """The records of a connector whose key is authorized."""
     monkeypatch.setattr(sender, "ANSWER_S_MAX", WAIT_S)
-    found = Profile(wallet_store(tmp_path / "wallet.json", "connector"), owner.network, "0")
+    monkeypatch.setattr(keystore, "SCRYPT_ROUNDS", 2)
+    found = profile_in(tmp_path, owner.network)
     await found.authorize(owner, AUTHORIZED_S)
     return found
 
