@@ -160,7 +160,8 @@ class LyingNode:
 
     async def _application(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] == "lifespan":
-            return
+            while True:
+                await send({"type": (await receive())["type"] + ".complete"})
         target = scope["raw_path"].decode()
         target += "?" + scope["query_string"].decode() if scope["query_string"] else ""
         if scope["type"] == "websocket":

@@ -12,6 +12,7 @@ from tests.lying.judge import Grant, Intent, Judge, Told
 from tests.lying.lies import SeededLies
 from tests.lying.messages import DROPPED, PUSH, STREAM, Request
 from tests.lying.proxy import LyingNode, honest
+from tests.lying.schema import Schema
 
 THIEF = bytes([7] * 20)
 
@@ -132,7 +133,12 @@ def test_a_seed_tells_the_same_lies_again(liar):
     assert any(first)
 
 
-def test_an_enum_is_replaced_by_another_word_of_its_schema(liar):
-    replies = [lies_about(liar, "/v1/reference-prices", seed)[0] for seed in range(150)]
-    prices = [one for reply in replies if reply.status == 200 for one in reply.json()["prices"]]
-    assert {one["source"] for one in prices} == {"reference", "index", "trade"}
+def test_each_field_of_an_answer_comes_with_its_schema(liar):
+    schema, path = Schema(liar.openapi), "/v1/reference-prices"
+
+    def describe(field):
+        return None if field.is_nullable else field.shape.get("enum", field.value)
+
+    price = schema.rewritten("GET", path, liar.truth(path), describe)["prices"][0]
+    assert (price["source"], price["age_ms"]) == (["index", "reference", "trade"], None)
+    assert schema.route_of("/v1/markets/XOM-USD/book") == "/v1/markets/{symbol}/book"
