@@ -305,7 +305,8 @@ class EnvelopeStatus(msgspec.Struct, frozen=True):
     It stays sequenced while one of its actions waits for a closed book to open. `code` says why the
     whole envelope was refused, and `rejections` which of its actions were, by position and code.
     `message` and `next` explain the first of these codes, and are empty without one.
-    One that is accepted will be executed up to the height `last_valid`, or never.
+    One that is accepted will be executed up to the height `last_valid`, or never. `unfilled` is
+    true if an order of a recent envelope has ended at once with lots left.
     """
 
     id: str
@@ -317,3 +318,4 @@ class EnvelopeStatus(msgspec.Struct, frozen=True):
     last_valid: Annotated[int | None, ALWAYS] = None
     message: Annotated[str, ALWAYS] = ""
     next: Annotated[str, ALWAYS] = ""
+    unfilled: Annotated[bool, ALWAYS] = False

@@ -20,7 +20,16 @@ from outcry.cli.options import (
     known_network,
     wallet_passphrase,
 )
-from outcry.cli.output import WARNINGS, instant, print_json, print_remarks, progress, say, warn
+from outcry.cli.output import (
+    WARNINGS,
+    confirm_limit,
+    instant,
+    print_json,
+    print_remarks,
+    progress,
+    say,
+    warn,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
@@ -209,6 +218,7 @@ async def open_trader(
         on_busy=_print_busy,
         on_unsafe=_print_unsafe,
     ) as trader:
+        trader._limits.confirm = confirm_limit
         await warn_by_node(trader)
         if _VAULT_ENDPOINTS:
             yield trader.through_vault()

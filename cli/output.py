@@ -9,13 +9,16 @@ from datetime import UTC, datetime, timedelta
 from io import TextIOWrapper
 from pathlib import Path
 from time import monotonic
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import typer
 
 from outcry.primitives.faults import Fault
 from outcry.primitives.text.human_text import escaped, harmless
 from outcry.primitives.text.wording import shortened
+
+if TYPE_CHECKING:
+    from outcry.client import LimitNeeded
 
 LINE_S = 10.0  # between two progress lines if there is no terminal
 INSTANT_MS_MAX = 253_402_300_799_000  # the end of the year 9999; a key may expire later
@@ -51,6 +54,17 @@ def confirm(question: str) -> None:
     if not sys.stdin.isatty():
         raise typer.BadParameter("there is no terminal to ask for confirmation; add --yes")
     typer.confirm(question, abort=True, err=True)
+
+
+def confirm_limit(needed: "LimitNeeded") -> None:
+    """Go on only if the user agrees to a limit that the node has suggested. --yes does not count.
+
+    Errors: Abort; `needed` itself if there is no terminal.
+    """
+    if not sys.stdin.isatty():
+        raise needed
+    say(f"{needed.reason}, so check this limit, which the node suggests: {needed.terms}")
+    confirm("Do you accept it?")
 
 
 def explain(fault: Fault) -> str:

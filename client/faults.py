@@ -378,6 +378,18 @@ class NoPrice(ClientFault, code="E469"):
         )
 
 
+class LimitNeeded(ClientFault, code="E525"):
+    """A market order or a conversion needs your own limit, because no signed price gives one."""
+
+    advice = "give the worst price or amount that you accept: nothing was sent"
+
+    def __init__(self, reason: str, terms: str, argument: str, option: str) -> None:
+        """`terms` are those that the node suggests; `argument` and `option` would accept them."""
+        super().__init__(f"{reason}, and a node's word cannot set your limit")
+        self.reason, self.terms = reason, terms
+        self.advice = f"give your own: to {terms}, add {option} (in Python: {argument})"
+
+
 class AmountOffGrid(ClientFault, code="E460"):
     """The price, size or amount does not fit its market or token."""
 

@@ -381,7 +381,7 @@ class Money(Withdrawing):
         """
         if self.address != self.wallet.account:
             raise NotMainAccount("the vault takes actions only for the wallet's main account")
-        encoded = encode_for_vault(self.genesis, actions)
+        encoded = encode_for_vault(self.genesis, await self._limits.limited_for_vault(actions))
         mined = await self.chain.act(encoded)
         return Submission(mined.envelope, 0, None, len(actions), mined.begun_ms)
 

@@ -47,6 +47,7 @@ from outcry.client.orders.outcomes import Outcomes
 from outcry.client.orders.renewal import Renewal
 from outcry.client.orders.switch import keep_alive
 from outcry.client.pinning.network import NetworkPin
+from outcry.client.prices.limits import Limits
 from outcry.client.talk import AllSaid, room_name, sign_talk
 from outcry.client.transport.http import BUSY_S, HttpStatistics, Nodes
 from outcry.client.viewer import ROWS_DEFAULT, open_nodes
@@ -106,6 +107,8 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
         seals = self._seals if sealed else None
         self._submitter = Submitter(nodes, wallet, genesis, seals, self._bond_witnesses)
         self._submitter.is_perpetual = lambda market: self._known.terms(market) is not None
+        self._limits = Limits(self, self._submitter.height, self.is_development)
+        self._submitter.last_valid = self._limits.last_valid
         self.wallet = wallet
         self.address = wallet.account
         self._number = 0
@@ -419,7 +422,8 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
         """Sign up to 64 actions as one envelope, and submit it to a node.
 
         The actions are executed in order, or expire after `lifetime_blocks` blocks. A rejected
-        action does not affect the others, unless the envelope contains `Together`.
+        action does not affect the others, unless the envelope contains `Together`. Each market
+        order is signed with a limit; see `worst_price`.
 
         Errors: `MalformedEnvelope`, `RefusedByNode`, `NodeUnreachable` and `NotSent` mean that
         nothing was executed. After `OutcomeUnknown` or `ReceiptInvalid`, the envelope may still be
@@ -427,6 +431,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
         """
         if self._is_insisting:
             return await self.insist(actions)
+        actions = await self._limits.limited(actions)
         if self._joiner is None:
             return await self._send_envelope(actions, lifetime_blocks)
         return await self._joiner.submit(
@@ -443,7 +448,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
         self, actions: Sequence[Action], *, lifetime_blocks: int = LIFETIME_BLOCKS
     ) -> bytes:
         """Sign an envelope with the next nonce, and return its bytes for `send_many`."""
-        return await self._submitter.sign(actions, lifetime_blocks)
+        return await self._submitter.sign(await self._limits.limited(actions), lifetime_blocks)
 
     async def send_many(self, wires: Sequence[bytes]) -> list[Submission | RefusedByNode]:
         """Send signed envelopes in as few requests as possible, and return a result for each.

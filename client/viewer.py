@@ -60,6 +60,7 @@ if TYPE_CHECKING:  # methods that need more than answers import it: see `client.
     from outcry.client.files import Progress
     from outcry.client.ledger.reading import OwnerLedger
     from outcry.client.markets.known_tokens import KnownTokens
+    from outcry.client.prices.limits import Limits
     from outcry.client.prices.price_check import PriceCheck
     from outcry.client.stream import Stream
     from outcry.client.transport.http import HttpStatistics, Nodes
@@ -109,6 +110,15 @@ class Viewer(Listener, AccountOrderQueries, ViewerFeatures):
         from outcry.client.envelopes.proofs import Proofs
 
         return Proofs(self._nodes, self.genesis, self.validators_proven)
+
+    @cached_property
+    def _limits(self) -> Limits:
+        from outcry.client.prices.limits import Limits
+
+        async def height() -> int:
+            return (await self.status()).height
+
+        return Limits(self, height)
 
     @classmethod
     @asynccontextmanager

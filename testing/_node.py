@@ -16,6 +16,7 @@ from msgspec.structs import replace
 
 from outcry.client import Amount, UnknownSymbol, Wallet, parse_address, units
 from outcry.client.pinning.network import note_development
+from outcry.client.prices.signed import SignedPrices
 from outcry.client.synchronous import Viewer
 from outcry.devnet.faults import DevnetFault, NotReadyInTime
 from outcry.devnet.layout import Layout
@@ -176,6 +177,7 @@ class LocalNode:
         if self.evm and self._is_proven:
             self._move_chain_to(self.time_ms / 1_000 + seconds)
         self._call(lambda: self._validator.advance(round(seconds * 1_000), round(step * 1_000)))
+        SignedPrices.note_jump()
 
     def wait_for_proofs(self) -> None:
         """Wait until everything that the proven ledger has accepted so far is final.

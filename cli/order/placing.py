@@ -134,7 +134,37 @@ async def outcome(placing: Placing, *, wait: bool) -> tuple[dict[str, Any], list
 async def _orders(placing: Placing) -> dict[str, Any]:
     result = await placing.holder.order_result(placing.sent.id)
     made_way = [order.order for order in result.cancelled]
-    return {"orders": result_rows(placing.holder, result), "made_way": made_way}
+    rows = {row["order"]: row for row in result_rows(placing.holder, result)}
+    for placed in result.placed:
+        rows[placed.order.order] |= _at_market(placing, placed.order)
+    for waiting in result.waiting:
+        rows[waiting.order] |= _stop_at_market(placing.holder, waiting)
+    return {"orders": list(rows.values()), "made_way": made_way}
+
+
+def _at_market(placing: Placing, order: "OrderView") -> dict[str, Any]:
+    """A market order's limit, and a remark if that has stopped it; nothing for other orders."""
+    from outcry.client.orders.unfilled import CODES, is_from, left_unfilled
+
+    holder, grid = placing.holder, placing.holder.grid(order.market)
+    signed = holder._limits.market_orders(holder._actions_of(placing.sent))
+    if not any(is_from(grid, order, one) for one in signed.values()):
+        return {}
+    remark = "{}\n  next: {}".format(*left_unfilled(grid, order)) if order.status in CODES else ""
+    return {"price": "market", "worst_price": grid.price_text(order.price), "remark": remark}
+
+
+def _stop_at_market(holder: "Trader", stop: "WaitingOrderView") -> dict[str, Any]:
+    """The limit that a stop without a price was given, and what it means; nothing for others."""
+    from outcry.client.markets.words import side_of
+
+    grid = holder.grid(stop.market)
+    usual = holder._limits.stop_limit(grid.market, side_of(stop.side), stop.trigger)
+    if not (usual and stop.trigger) or usual != stop.price or stop.lifetime not in ("ioc", "fok"):
+        return {}
+    limit = grid.price_text(stop.price)
+    remark = f"order {stop.order} trades at {limit} or better; a wider gap leaves it unfilled"
+    return {"price": "market", "worst_price": limit, "remark": remark}
 
 
 def _lines(result: dict[str, Any], perpetuals: list[str]) -> list[str]:
@@ -142,6 +172,7 @@ def _lines(result: dict[str, Any], perpetuals: list[str]) -> list[str]:
         f"order {order['order']}{_became(order, by_mark=order['market'] in perpetuals)}"
         for order in result["orders"]
     ]
+    lines += [line for order in result["orders"] for line in order.get("remark", "").splitlines()]
     made_way = "order {} was cancelled: it would have traded with your new order"
     return lines + [made_way.format(number) for number in result["made_way"]]
 

@@ -172,8 +172,13 @@ def signed_counter(
 
 def counter_in(view: SignedProofView, tag: str) -> list[Any] | None:
     """The item with this tag in the counters of a state whose signatures were checked."""
-    counters = msgspec.msgpack.decode(_bytes(view.proof.counters))
+    counters = counters_of(view)
     return next((item[1:] for item in counters if type(item) is list and item[:1] == [tag]), None)
+
+
+def counters_of(view: SignedProofView) -> list[Any]:
+    """All counters of a state whose signatures were checked."""
+    return msgspec.msgpack.decode(_bytes(view.proof.counters), type=list[Any])
 
 
 def is_leaf(root: bytes, index: int, leaf: bytes, path: list[list[str]]) -> bool:

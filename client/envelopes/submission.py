@@ -83,6 +83,7 @@ class Submitter:
         self._bond_witnesses = bond_witnesses
         self._key = wallet.trading
         self.is_perpetual: Callable[[int], bool] = lambda _: False  # of a market's number
+        self.last_valid: Callable[[Sequence[Action], int], int] = lambda _, wanted: wanted
         self._account = wallet.account
         self.holder = wallet.account  # who lists the key, and counts its nonces
         self._genesis = genesis
@@ -141,7 +142,7 @@ class Submitter:
         while True:
             attempt += 1
             nonce = await self._nonce(actions)
-            last_valid = await self.height() + lifetime_blocks
+            last_valid = self.last_valid(actions, await self.height() + lifetime_blocks)
             group = await self._group(actions, seals)
             if group is None:
                 curable -= NO_ALLOWANCE
@@ -184,7 +185,7 @@ class Submitter:
     async def sign(self, actions: Sequence[Action], lifetime_blocks: int) -> bytes:
         """An envelope's wire bytes with the next nonce, not sent."""
         nonce = await self._nonce(actions)
-        last_valid = await self.height() + lifetime_blocks
+        last_valid = self.last_valid(actions, await self.height() + lifetime_blocks)
         await trio.lowlevel.checkpoint()  # a caller may sign thousands in a row
         group = await self._group(actions, self._seals)
         wire = self._sign(nonce, last_valid, actions, group)

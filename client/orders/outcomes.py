@@ -6,6 +6,7 @@ outcome still stands: no fault of that question takes its place.
 
 import math
 from collections import defaultdict
+from collections.abc import Sequence
 from contextlib import suppress
 from functools import partial
 
@@ -28,10 +29,12 @@ from outcry.client.envelopes.refusals import (
     subaccount_option,
 )
 from outcry.client.envelopes.submission import EXECUTED, NONCE_USED, Submission
+from outcry.client.logs import get_logger
 from outcry.client.namespace import Namespace
 from outcry.client.orders.joined import is_joined, own_orders, own_status
 from outcry.client.orders.renewal import Renewing
 from outcry.client.orders.results import OrderResult, PlacedOrder
+from outcry.client.orders.unfilled import CODES, is_from, left_unfilled
 from outcry.client.transport.pages import back_to
 from outcry.client.transport.polling import POLL_S_MAX, POLL_S_MIN, poll
 from outcry.client.views import EnvelopeView, OrderView
@@ -39,6 +42,8 @@ from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.types.actions import Action, Cancel, CancelClient, Replace
 from outcry.exchange.types.faults import UnknownOrder
 from outcry.exchange.types.subaccounts import subaccount_address
+
+log = get_logger(__name__)
 
 EXECUTED_DEADLINE_S = 30.0  # then `NotExecuted`
 HEARD_DEADLINE_S = 600.0  # the deadline for what has to become old on the EVM chain first
@@ -62,14 +67,61 @@ class Outcomes(Renewing):
     ) -> EnvelopeView:
         """Wait until an envelope has been executed, and check that every action succeeded.
 
-        Errors: `OrderRejected` with the code of the first rejected action; any error from
-        `wait_executed`.
+        If a market order is only partly filled within its limit, a warning is logged.
+
+        Errors: `OrderRejected` with the code of the first rejected action, or with E209 if a market
+        order has filled nothing; any error from `wait_executed`.
         """
         given = sent if is_joined(sent) else _id_of(sent)
         done = await self.wait_executed(given, deadline_s=deadline_s)
         if done.rejections:
             raise await self._rejection(sent, done)
+        if done.unfilled:
+            await self._check_filled(sent, done)
         return done
+
+    async def _check_filled(self, given: Submission | bytes | str, done: EnvelopeView) -> None:
+        """Report the market orders of a call that their limits have stopped."""
+        markets = self._limits.market_orders(actions := self._actions_of(given))
+        placed = []
+        with trio.move_on_after(EXPLAINED_DEADLINE_S), suppress(faults.ClientFault):
+            placed = await self._placed_anywhere(given, done) if markets else []
+        empty = []
+        for position, signed in markets.items():
+            grid = self.grid(self._known[signed.market].symbol)
+            order = next((it for it in placed if is_from(self.grid(it.market), it, signed)), None)
+            if order is None:
+                continue
+            placed.remove(order)
+            if order.status in CODES:
+                self._limits.signed.forget()  # the price may have moved
+                if order.filled:
+                    log.warning("partly_filled", remark="; ".join(left_unfilled(grid, order)))
+                else:
+                    empty.append((position, CODES[order.status], left_unfilled(grid, order)))
+        if empty:
+            _, code, told = empty[0]
+            fault = faults.OrderRejected(code, *told, [one[:2] for one in empty])
+            raise _with_others(fault, len(actions))
+
+    async def _placed_anywhere(
+        self, given: Submission | bytes | str, done: EnvelopeView
+    ) -> list[OrderView]:
+        """`placed_by`, also for an order with isolated margin, which a subaccount has."""
+        if placed := await self.placed_by(given):
+            return placed
+        for number in await self._other_numbers():
+            address = subaccount_address(self.network, self.wallet.account, number)
+            orders = await self.account_orders(address, closed=True)
+            placed += [order for order in reversed(orders) if order.envelope == done.id]
+        return placed
+
+    def _actions_of(self, given: Submission | bytes | str) -> Sequence[Action]:
+        """The actions of a call; none if they were not sent from here lately."""
+        if is_joined(given):
+            return given.joined[given.first : given.first + given.actions]
+        sent = self._submitter.lately.find(self._submitter.lately.newest(_id_of(given)))
+        return sent.actions if sent else ()
 
     async def wait_executed(
         self, identity: Submission | bytes | str, *, deadline_s: float | None = None
@@ -235,10 +287,7 @@ class Outcomes(Renewing):
     ) -> faults.OrderRejected:
         """Why the first refused action of a call was, as far as it is known here which it is."""
         position, code = done.rejections[0]
-        sent = self._submitter.lately.find(self._submitter.lately.newest(_id_of(given)))
-        actions, count = sent.actions if sent else (), getattr(given, "actions", 0)
-        if is_joined(given):
-            actions = given.joined[given.first : given.first + count]
+        actions, count = self._actions_of(given), getattr(given, "actions", 0)
         why, advice = reason(done, code)
         if position < len(actions):
             with trio.move_on_after(EXPLAINED_DEADLINE_S), suppress(faults.ClientFault):
@@ -246,9 +295,7 @@ class Outcomes(Renewing):
         which = "" if 1 in (count, len(actions)) else f"action {position + 1} was "
         message = f"{which}refused when its turn came: {why}"
         fault = faults.OrderRejected(code, message, advice, done.rejections)
-        if (others := len(actions) - len(done.rejections)) > 0:
-            fault.add_note(f"carried out all the same: {others} of {len(actions)} actions")
-        return fault
+        return _with_others(fault, len(actions))
 
     async def _explained(self, action: Action, code: str, done: EnvelopeView) -> tuple[str, str]:
         """Why an action was refused, and the command that helps."""
@@ -263,11 +310,6 @@ class Outcomes(Renewing):
         market = self._known[order.market].symbol if order else ""
         why, advice = reason(done, code)
         whose = subaccount_option(self._number)
-        if code == FUNDS and order:  # a purchase without a price, whose cost is not known here
-            grid = self.grid(market)
-            if found := await self._find_removable(self._known[order.market].quote):
-                why += f"; {grid.money_text(found.units)} may leave {found.place}"
-                advice = f"{found.command} AMOUNT {grid.quote.symbol}{whose}"
         return why, advice_for(code, advice, market, whose)
 
     async def _other_numbers(self) -> list[int]:
@@ -310,6 +352,13 @@ class Outcomes(Renewing):
         removable = await self._find_removable(token, into)
         need = Need(token, units, is_withdrawal)
         return funds_text(need, balances, self.known_tokens[token], whose, removable)
+
+
+def _with_others(fault: faults.OrderRejected, actions: int) -> faults.OrderRejected:
+    """A rejection with a note on the envelope's other actions, if there are any."""
+    if (others := actions - len(fault.rejections)) > 0:
+        fault.add_note(f"carried out all the same: {others} of {actions} actions")
+    return fault
 
 
 def _id_of(sent: Submission | bytes | str) -> bytes:

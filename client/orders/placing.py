@@ -77,8 +77,10 @@ class Orders(Viewer):
     ) -> Submission:
         """Place an order to buy or sell `size` base tokens at `price` or better.
 
-        Omit `price` to place a market order. `take_profit` and `stop_loss` attach exit orders at
-        those prices; see `bracket`.
+        Omit `price` to place a market order, which trades at once up to `worst_price`.
+        `take_profit` and `stop_loss` attach exit orders at those prices; see `bracket`.
+
+        Errors: those of `worst_price`, for a market order.
         """
         order = self.order(market, Side.BUY, size, price, lifetime, client_id, self_trade)
         entry = await self.timed(order, good_for_s)
@@ -101,6 +103,18 @@ class Orders(Viewer):
         order = self.order(market, Side.SELL, size, price, lifetime, client_id, self_trade)
         entry = await self.timed(order, good_for_s)
         return await self.batch([self.bracket(entry, take_profit, stop_loss)])
+
+    async def worst_price(self, market: str, side: Side | str) -> str:
+        """Return the limit that a market order gets now: 5% from the price that validators signed.
+
+        That price is the mark of a perpetual market, also for the spot markets of its token. On a
+        development chain, a market without one uses its last trade.
+
+        Errors: `LimitNeeded` if there is no such price. Then give the order a price of your own,
+        and `Lifetime.IOC`.
+        """
+        grid = self.grid(market)
+        return grid.price_text(await self._limits.worst_price(grid, side_of(side)))
 
     def order(
         self,

@@ -19,17 +19,18 @@ from outcry.primitives.text.series import Row, oldest_first, price_rows
 
 STEP_MS = 1_000  # between two steps of the random walk
 STEP_DEVIATION = 0.0005  # the standard deviation of the logarithm of one step
-PULL = 0.0002  # the part of the way back to the start that each step goes
+PULL = 0.005  # the part of the way back to the start that each step goes
 
 Point = tuple[int, int]
 """Milliseconds since the beginning, and ticks."""
 
 
 def random_walk(seed: int, start: int) -> Iterator[Point]:
-    """Steps without end, the same for a seed; they stay within some percent of `start` ticks.
+    """Steps without end, the same for a seed; they stay within about 2% of `start` ticks.
 
     An Ornstein-Uhlenbeck process of the price's logarithm, whose standard deviation in the long run
-    is STEP_DEVIATION / sqrt(2 PULL) = 2.5%.
+    is STEP_DEVIATION / sqrt(2 PULL) = 0.5%. So the bots quote within the limit of a market order,
+    which follows the simulated index.
     """
     random, distance, time_ms = Random(seed), 0.0, 0
     while True:

@@ -24,6 +24,7 @@ class RecentOutcomes:
         self._blocks: deque[tuple[int, list[bytes]]] = deque()  # heights, with their new ids
         self._transactions: dict[bytes, TransactionRow] = {}
         self._rejections: dict[bytes, list[RejectionRow]] = {}
+        self._unfilled: set[bytes] = set()
         self._rows = 0
 
     def get(self, source: bytes) -> Outcome | None:
@@ -36,6 +37,10 @@ class RecentOutcomes:
         """As `get`, but None for a refusal: the history may have an earlier outcome then."""
         found = self.get(source)
         return None if found is None or found[0].code else found
+
+    def is_unfilled(self, source: bytes) -> bool:
+        """Whether an order of a recent transaction has ended at once with lots left."""
+        return source in self._unfilled
 
     def add(self, record: ChainRecord) -> None:
         """Take the outcomes in the next recorded block."""
@@ -57,6 +62,7 @@ class RecentOutcomes:
                     self._rows += 1
                 else:
                     self.height = height
+            self._unfilled |= known.keys() & _left_unfilled(record)
             while self._rows > RECENT_ROWS_MAX:
                 self._forget_oldest(height)
 
@@ -71,5 +77,12 @@ class RecentOutcomes:
         ends = [row.ended or height for row in map(self._transactions.pop, sources)]
         self.height = max(self.height, *ends)
         self._rows -= len(sources)
+        self._unfilled.difference_update(sources)
         for source in self._rejections.keys() & sources:
             self._rows -= len(self._rejections.pop(source))
+
+
+def _left_unfilled(record: ChainRecord) -> set[bytes]:
+    """The transactions with an order that came in this block, and that found too few offers."""
+    ended = {row.order for row in record.closed if row.status in ("unfilled", "band")}
+    return {row.source for row in record.orders if row.order in ended} if ended else set()

@@ -100,7 +100,9 @@ async def read_envelope(call: Call[EnvelopeQuery, Nothing]) -> EnvelopeStatus:
 
 
 def explained(node: NodeInterface, status: EnvelopeStatus) -> EnvelopeStatus:
-    """A status with the reason for its first error code, if it has one."""
+    """A status that says whether it left an order unfilled, and why it has its first error code."""
+    if node.index.history.recent.is_unfilled(unhexed(status.id)):
+        status = msgspec.structs.replace(status, unfilled=True)
     position, code = None, status.code
     if not code and status.rejections:
         position, code = status.rejections[0]

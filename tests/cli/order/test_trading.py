@@ -172,7 +172,7 @@ def trade_in_private(trade: Outcry, alice: str, bob: str) -> None:
     ("words", "code", "said"),
     [
         (["order", "place", "BTC-USD", "buy", "100", "30000"], 1, "E105"),
-        (["order", "place", "BTC-USD", "buy", "0.1"], 1, "E209"),
+        (["order", "place", "BTC-USD", "buy", "0.0001"], 1, "E209"),
         (["order", "place", "BTC-CALL", "buy", "0.1", "--commit"], 1, "E211"),
         (["order", "place", "BTC-USD", "buy", "0.1", "30000.5"], 2, "30000 and 30001"),
         (["order", "place", "ETH-USD", "buy", "0.1", "3"], 2, "choose one of BTC-USD"),
