@@ -32,6 +32,7 @@ from outcry.chat.results import Absorbed, Accepted, ChatStatistics
 from outcry.chat.room import Change, Room
 from outcry.chat.sealed import lane_of
 from outcry.chat.synchronisation import (
+    OVERVIEW_ROOMS_MAX,
     Cursor,
     Differing,
     Overview,
@@ -49,7 +50,7 @@ from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import Index
 
 CLOCK_SKEW_MS_MAX: Final = 60_000  # a post further from this node's clock: ClockSkew
-ROOMS_ITEMS_MAX: Final = 512  # more rooms: ValueError when one is opened
+ROOMS_ITEMS_MAX: Final = OVERVIEW_ROOMS_MAX  # nodes could not compare more; the chain allows fewer
 PASSED_ITEMS_MAX: Final = 4_096  # messages that are not kept, remembered; older ones count as new
 
 
@@ -82,11 +83,8 @@ class ChatService:
     def set_rooms(self, names: Collection[str]) -> None:
         """Have exactly these rooms: load what the index keeps of them, delete all other messages.
 
-        Errors: `HistoryDamaged`, and the local faults of `storage`; ValueError for more than
-            ROOMS_ITEMS_MAX.
+        Errors: `HistoryDamaged`, and the local faults of `storage`.
         """
-        if len(names) > ROOMS_ITEMS_MAX:
-            raise ValueError(f"{len(names)} rooms, at most {ROOMS_ITEMS_MAX}")
         with self._lock:
             for name in names:
                 if name not in self._rooms:

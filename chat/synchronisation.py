@@ -23,15 +23,15 @@ import msgspec
 from outcry.chat._retention import Key
 from outcry.chat.bodies import Cid
 from outcry.chat.faults import MalformedSync
-from outcry.chat.message import RoomName
+from outcry.chat.message import ROOM_CHARS_MAX, RoomName
 from outcry.primitives import codec
 from outcry.primitives.codec import Bytes32, Malformed, Oversized, Record, Unsigned
 
-OVERVIEW_ROOMS_MAX: Final = 512  # more in an overview: MalformedSync
+OVERVIEW_ROOMS_MAX: Final = 1_024  # more in an overview: MalformedSync
 SYNC_RANGES_ITEMS_MAX: Final = 64  # more in a request: MalformedSync
 SYNC_MESSAGES_MAX: Final = 256  # more to send: in further pages; more received: MalformedSync
 SYNC_PAGES_MAX: Final = 64  # pages that one synchronisation may take; then ask somebody else
-SYNC_REQUEST_BYTES_MAX: Final = 40_960  # longer requests: MalformedSync
+SYNC_REQUEST_BYTES_MAX: Final = OVERVIEW_ROOMS_MAX * (ROOM_CHARS_MAX + 40)  # more: MalformedSync
 SYNC_RESPONSE_BYTES_MAX: Final = 1_114_112  # longer responses: MalformedSync
 
 Shape = TypeVar("Shape")

@@ -8,7 +8,8 @@ so it is known here only by `node.agreement.interface`.
 """
 
 import math
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
+from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
 import structlog
@@ -53,6 +54,7 @@ from outcry.node.settlement.gas_account import GasAccount
 from outcry.node.settlement.observer import Observer
 from outcry.node.settlement.rollups import Rollups
 from outcry.node.settlement.tables import BalanceTables
+from outcry.node.supervision import Supervisor
 from outcry.node.sync.progress import report_catching_up
 from outcry.node.sync.push.registrations import Registrations
 from outcry.node.sync.repair import Repair
@@ -116,6 +118,7 @@ class Node:
         self.network = genesis.network_id()
         self.index = index
         self.feed = Feed()
+        self.supervisor = Supervisor()
         self.p2p = network = transport.network
         self.keys = keys
         signing = keys.signing()
@@ -140,11 +143,14 @@ class Node:
             genesis.domain(),
             on_rollup=self.rollups.cut,
             on_record=lambda record: self.chat_node.follow(record),
+            supervisor=self.supervisor,
         )
         self.ledger.driver = self.agreement
         self.ledger.silent_from = self.agreement.silent_from
         self.ledger.after = transport.state_changed
-        self.chat_node = ChatNode(genesis, index, self.exchange, network, self.feed, self.members)
+        self.chat_node = ChatNode(
+            genesis, index, self.exchange, network, self.feed, self.members, self.supervisor
+        )
         self.snapshots = Snapshots(
             folder, index, network, self.replica, genesis, self.agreement.sign_snapshot
         )
@@ -268,33 +274,38 @@ class Node:
                 self, self.keys, nursery
             )
         for service in self.services.values():
-            await service.prepare()
+            with self.supervisor.containing(type(service).__name__):
+                await service.prepare()
         self._recovered = True
         await self.chat_node.open()
         nursery.start_soon(self.ledger.run)
         nursery.start_soon(self.chat_node.run)
-        nursery.start_soon(self.snapshots.run)
-        nursery.start_soon(self.local_snapshots.run)
-        nursery.start_soon(self.snapshots.collect_signatures)
-        nursery.start_soon(self._indexing.run)
-        nursery.start_soon(self.pruning.run)
-        nursery.start_soon(self.deny_list.run)
-        nursery.start_soon(self._repair.run)
-        nursery.start_soon(report_catching_up, self.ledger, self.clock.now_ms())
         nursery.start_soon(self._waker.run)
         self.want_blocks()  # new links let it compare its clock
-        for part in (self._mirror, self.observer, self.anchor, self.gas_account, self.settlement):
-            if part is not None:
-                nursery.start_soon(part.run)
-        if self.anchor is not None:
-            nursery.start_soon(BalanceTables(self, self.anchor.chain).run)
-            nursery.start_soon(charge_after_drop, self, self.anchor)
-        for service in self.services.values():
-            nursery.start_soon(service.run)
+        for name, task in self._supervised_tasks().items():
+            nursery.start_soon(self.supervisor.keep, name, task)
         nursery.start_soon(self.rollups.run)
         if self.role == "validator":
             self.agreement.take_gossip()
-            nursery.start_soon(self._collector.run)
+
+    def _supervised_tasks(self) -> dict[str, Callable[[], Awaitable[object]]]:
+        """The background work that blocks do not depend on, by the name of its part."""
+        parts = (
+            *(self.snapshots, self.local_snapshots, self._indexing, self.pruning, self._repair),
+            *(self.deny_list, self._mirror),
+            *(self.observer, self.anchor, self.gas_account, self.settlement),
+            self.anchor and BalanceTables(self, self.anchor.chain),
+            self._collector if self.role == "validator" else None,
+            *self.services.values(),
+        )
+        tasks: dict[str, Callable[[], Awaitable[object]]] = {
+            type(part).__name__: part.run for part in parts if part is not None
+        }
+        tasks["snapshot_signatures"] = self.snapshots.collect_signatures
+        tasks["catching_up"] = partial(report_catching_up, self.ledger, self.clock.now_ms())
+        if self.anchor is not None:
+            tasks["charging"] = partial(charge_after_drop, self, self.anchor)
+        return tasks
 
     # What the API asks for
 
@@ -398,6 +409,7 @@ class Node:
             "ledger": self.ledger,
             "chat": self.chat_node,
             "feed": self.feed,
+            "supervisor": self.supervisor,
             "indexer": self._indexing,
             "pruning": self.pruning,
             "repair": self._repair,

@@ -45,7 +45,11 @@ class Service:
         """
 
     async def run(self) -> None:
-        """Run the service's background tasks. An unhandled exception stops the node."""
+        """Run the service's background tasks.
+
+        After an unhandled exception it is called again (`node.supervision`), so register with the
+        network in `prepare`.
+        """
 
     def at_checkpoint(self, _record: "ChainRecord", /) -> None:
         """Inspect the exchange's state at a checkpoint.

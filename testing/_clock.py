@@ -42,6 +42,10 @@ class VirtualClock(Clock):
     def now_ms(self) -> int:
         return self._now_ms
 
+    def skip_to(self, time_ms: int) -> None:
+        """Go forward before the replica runs."""
+        self._now_ms = max(self._now_ms, time_ms)
+
     async def wait(self, woken: trio.Event, pause_ms: int) -> None:
         if pause_ms <= 0:
             await trio.lowlevel.checkpoint()

@@ -298,6 +298,15 @@ groups:
           description: >-
             Trading goes on, but pruning waits, so the disk may fill up. The log event
             indexer_failed has the reason and the next step (docs/operations/storage.md).
+      - alert: OutcryPartFails
+        expr: increase(outcry_supervisor_failures_total[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "a part of {{ $labels.instance }} has failed"
+          description: >-
+            Blocks go on without it. The log event part_failed names the part and the cause.
+            Restart the node if this repeats, and report the defect (docs/operations/node.md).
 
   - name: outcry-network
     rules:

@@ -6,6 +6,7 @@ A large change is split into several updates, each with the next number.
 
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, Final, NamedTuple, Protocol
 
 import msgspec
@@ -19,6 +20,7 @@ from outcry.node.api.sockets.interface import HostInterface
 from outcry.node.api.sockets.subscription import Covered, Updates
 from outcry.node.api.topics import RequestId, SnapshotMessage, Topic, UpdateMessage
 from outcry.node.execution.feed import BlockUpdate, Update
+from outcry.node.supervision import Supervisor
 from outcry.node.telemetry.repetition import Repeated
 from outcry.primitives.faults import RemoteFault
 
@@ -154,8 +156,9 @@ class Hub:
     async def run(self, task_status: Any = trio.TASK_STATUS_IGNORED) -> None:
         """Spread the node's updates until cancelled."""
         async with trio.open_nursery() as nursery:
-            for channel in self._channels.values():
-                nursery.start_soon(channel.run, self.publish)
+            supervisor = Supervisor()
+            for name, channel in self._channels.items():
+                nursery.start_soon(supervisor.keep, name, partial(channel.run, self.publish))
             first = task_status
             while True:
                 with self._node.feed.subscribe() as updates:

@@ -24,10 +24,12 @@ from outcry.exchange import Exchange
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.agreement.interface import PeerNetwork
 from outcry.node.agreement.members import Members
+from outcry.node.chat.follower import ChainFollower
 from outcry.node.chat.speakers import Speakers
 from outcry.node.execution.feed import ChatUpdate, Feed
 from outcry.node.faults import NotReady
 from outcry.node.reading import read
+from outcry.node.supervision import Supervisor
 from outcry.node.sync.wire import PROTOCOL_CHAT, TOPIC_CHAT, NodeKind
 from outcry.p2p import GossipMessage
 from outcry.primitives import codec
@@ -109,7 +111,9 @@ class ChatNode:
         network: PeerNetwork,
         feed: Feed,
         members: Members,
+        supervisor: Supervisor | None = None,
     ) -> None:
+        self._supervisor = supervisor or Supervisor()
         self._network_id = genesis.network_id()
         self._network = network
         self._feed = feed
@@ -129,6 +133,7 @@ class ChatNode:
         markets = [market.symbol for market in genesis.exchange.markets]
         self.speakers = Speakers(index, exchange, markets)
         self.service = chat.ChatService(index, self._network_id, self.speakers)
+        self._follower = ChainFollower(self.service, self.speakers)
 
     async def say(self, wires: Sequence[bytes]) -> list[bytes | RemoteFault]:
         """Take messages from a client and pass them on; the CID or the fault of each, in order."""
@@ -141,6 +146,8 @@ class ChatNode:
         arrival = _Arrival(wires)
         self._expect(arrival)
         await arrival.done.wait()
+        if not arrival.outcomes:
+            return [NotReady("this node's chat has failed; use another node")] * len(wires)
         return [
             outcome if isinstance(outcome, RemoteFault) else outcome.cid
             for outcome in arrival.outcomes
@@ -148,21 +155,16 @@ class ChatNode:
 
     async def follow(self, record: ChainRecord) -> None:
         """A block was executed: keys may have lost the scope to chat, rooms opened or closed."""
-        since_ms = record.block.time_ms
-        if self.speakers.follow(record.rooms):
-            await read(self.service.set_rooms, self.speakers.rooms)
-        for room in {row.room for row in record.rooms}.intersection(self.speakers.rooms):
-            await read(self.service.recheck_room, room, since_ms)
-        for account, key in {(row.account, row.key) for row in record.keys}:
-            await read(self.service.recheck, account, key, since_ms)
+        self._follower.note(record)
 
     async def open(self) -> None:
         """Open the rooms that there are, and answer other nodes' requests for history from now on.
 
         The exchange has to be where the node goes on.
         """
-        self.speakers.follow(())  # the rooms of markets that were opened since the genesis
-        await trio.to_thread.run_sync(self.service.set_rooms, self.speakers.rooms)
+        with self._supervisor.containing("chat"):  # `run` tries again
+            self.speakers.follow(())  # the rooms of markets that were opened since the genesis
+            await self._follower.catch_up()
         self._network.serve(
             PROTOCOL_CHAT,
             self._serve,
@@ -175,10 +177,8 @@ class ChatNode:
         """Take messages, pass them on, compare rooms with others now and then; for ever."""
         self._network.subscribe(TOPIC_CHAT, self.on_gossip, linked=True)
         async with trio.open_nursery() as nursery:
-            nursery.start_soon(self._take)
-            nursery.start_soon(self._push)
-            nursery.start_soon(self._synchronise)
-            nursery.start_soon(self._tick)
+            for task in self._follower.run, self._take, self._push, self._synchronise, self._tick:
+                nursery.start_soon(self._supervisor.keep, "chat", task)
 
     # ---- messages that come in -----------------------------------------------------------------
 
@@ -250,13 +250,16 @@ class ChatNode:
                 items += len(taken[-1].messages)
             if not self._arrivals:
                 self._arrived = trio.Event()
-            await trio.to_thread.run_sync(self._accept, taken)
-            self._waiting -= items
-            self._counts["taken"] += items
-            self._publish([kept for arrival in taken for kept in arrival.shown()])
-            for arrival in taken:
-                await self._pass_on(arrival)
-                arrival.done.set()
+            try:
+                await trio.to_thread.run_sync(self._accept, taken)
+                self._counts["taken"] += items
+                self._publish([kept for arrival in taken for kept in arrival.shown()])
+                for arrival in taken:
+                    await self._pass_on(arrival)
+            finally:
+                self._waiting -= items
+                for arrival in taken:
+                    arrival.done.set()
             await trio.sleep(TURN_PAUSE_MS / 1_000)
 
     def _accept(self, arrivals: Sequence[_Arrival]) -> None:

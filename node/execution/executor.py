@@ -16,6 +16,7 @@ stored blocks, and sets its `failed_height`: that one rehearses the block before
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import nullcontext
 from dataclasses import dataclass, replace
 
 import structlog
@@ -40,7 +41,7 @@ from outcry.exchange import (
 )
 from outcry.exchange.due import NOW
 from outcry.exchange.protocol import decode_report
-from outcry.node.accounting.posting import before_block, with_postings
+from outcry.node.accounting.posting import BeforeBlock, before_block, with_postings
 from outcry.node.execution.batch import Batch, decode_batch
 from outcry.node.execution.marks import (
     parts_mark,
@@ -57,6 +58,7 @@ from outcry.node.execution.upgrading import KNOWN, check_known, starts_mark
 from outcry.node.faults import BlockFailed, StorageMismatch
 from outcry.node.orders.groups import Groups, Locked
 from outcry.node.orders.mempool import Mempool
+from outcry.node.supervision import Containing
 from outcry.node.telemetry.repetition import Repeated
 from outcry.node.validators.beacon import Seed
 from outcry.primitives import codec
@@ -139,9 +141,12 @@ class Execution:
         *,
         on_result: Callable[[BlockResult], None] = _unheard,
         known: Sequence[bytes] = KNOWN,
+        containing: Containing = nullcontext,
     ) -> None:
         """`on_result` hears of every block at once, replayed ones included. `known` are the rules
-        of versions 2, 3 and so on that this program knows."""
+        of versions 2, 3 and so on that this program knows. `containing` decides whether a block is
+        recorded without the rows of a recorder that fails."""
+        self._containing = containing
         self.exchange = state.exchange
         self.upgrades = state.upgrades
         self.known = tuple(known)
@@ -292,7 +297,9 @@ class Execution:
         given = self._input(block, transactions, proofs)
         if block.height == self.failed_height:
             given = self._rehearsed(given)
-        before = before_block(self.exchange)
+        before: BeforeBlock = ()
+        with self._containing("accounting"):
+            before = before_block(self.exchange)
         result = self._apply(block, given, openings)
         seeds = [seed.context for seed in self._due if seed.context in openings]
         batch = Batch(
@@ -309,16 +316,25 @@ class Execution:
         stake_token = 0 if staking is None else staking.token
         in_force = None if self.participation is None else self.participation.in_force
         record = chain_record(
-            block, batch, self._network, transactions, result, stake_token, in_force
+            block,
+            batch,
+            self._network,
+            transactions,
+            result,
+            stake_token,
+            in_force,
+            self._containing,
         )
-        record = with_postings(record, result, self.exchange, before)
+        with self._containing("accounting"):
+            record = with_postings(record, result, self.exchange, before)
         if marks := list(self._marks(arranged, result)):
             record = replace(record, marks=[*record.marks, *marks])
         self._previous = record.block.batch
         signed = self._schedule.wants_checkpoint(block.height) or result.rollup is not None
         for recorder in recorders():
-            record = recorder.add_state(record, result.events, self.exchange)
-            signed = signed or recorder.wants_checkpoint(record, self.exchange)
+            with self._containing(type(recorder).__name__):
+                record = recorder.add_state(record, result.events, self.exchange)
+                signed = signed or recorder.wants_checkpoint(record, self.exchange)
         next_set = self.next_set if given.epoch is not None else None
         refused = refused_whole((*result.carried, *transactions), record)
         return ExecutedBlock(

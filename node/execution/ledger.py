@@ -5,11 +5,13 @@ private payments in them are checked away from the event loop. After execution t
 and all that it did are recorded by a thread, while the next blocks are executed; those then share
 one transaction. Only after that do subscribers hear of a block, and are its state root and its
 rollup block signed. What a block does is in `node.execution.executor`; here is the waiting.
+
+Whoever hears of blocks is contained by `node.supervision`: its failure costs no block.
 """
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from copy import copy
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import structlog
 import trio
@@ -26,6 +28,7 @@ from outcry.node.execution.upgrading import ProtocolStatistics, statistics_of, w
 from outcry.node.execution.write_queue import WriteQueue
 from outcry.node.orders.batches import BatchSource, ReadyBatch
 from outcry.node.orders.groups import Groups
+from outcry.node.supervision import Supervisor
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.protocol_versions import OPERATOR_ADVICE, describe_faults
 from outcry.storage import ChainRecord, Index, RollupRow
@@ -96,9 +99,12 @@ class Ledger:
         *,
         on_rollup: Callable[[RollupRow], None],
         on_record: Callable[[ChainRecord], Awaitable[None]],
+        supervisor: Supervisor | None = None,
     ) -> None:
+        """`on_record` must not wait for anything but the next turn of the event loop."""
+        self._containing = (supervisor or Supervisor()).containing
         self.exchange = state.exchange
-        self._execution = Execution(state, domain)
+        self._execution = Execution(state, domain, containing=self._containing)
         self._index = index
         self._batches = batches
         self._feed = feed
@@ -237,7 +243,8 @@ class Ledger:
         commit, wires, verdicts, fetched, openings = ready
         block = commit.block
         self._fetched += fetched
-        self.before(commit, lambda: self._execution.state)
+        with self._containing("before_block"):
+            self.before(commit, lambda: self._execution.state)
         self._is_within_block = True
         self._execution.begin(block)
         if openings is None:
@@ -245,10 +252,12 @@ class Ledger:
         arranged = self._execution.arrange(commit, wires, verdicts, openings)
         proofs = NO_PROOFS
         if self.verify is not None:
-            proofs = await self.verify(self.exchange, arranged.transactions, block.time_ms)
+            with self._containing("proofs"):
+                proofs = await self.verify(self.exchange, arranged.transactions, block.time_ms)
         done = self._execution.complete(arranged, proofs)
         for hear in self.at_checkpoint if done.is_checkpoint else ():
-            hear(done.record)
+            with self._containing("at_checkpoint"):
+                hear(done.record)
         self._is_within_block = False
         return _PendingUpdate(commit, verdicts, done, self._fee_shares(done.result.events))
 
@@ -256,8 +265,10 @@ class Ledger:
         """The fee shares that no event of a block reports; without events, nothing was paid."""
         if not events:
             return ()
-        before, self._fee_totals = self._fee_totals, fee_totals(self.exchange)
-        return fee_shares(before, self._fee_totals, self.exchange, events)
+        with self._containing("accounting"):
+            before, self._fee_totals = self._fee_totals, fee_totals(self.exchange)
+            return fee_shares(before, self._fee_totals, self.exchange, events)
+        return ()
 
     async def _record(self, executed: Sequence[_PendingUpdate]) -> None:
         """Keep these blocks, then tell everybody of each."""
@@ -270,8 +281,19 @@ class Ledger:
         # If a later block fails, the node must not serve its half-changed exchange while it waits
         # for this thread. `Index.close` waits for it.
         await trio.to_thread.run_sync(  # type: ignore[call-arg]
-            self._index.record_executed, records, limiter=self._thread, abandon_on_cancel=True
+            self._store, records, limiter=self._thread, abandon_on_cancel=True
         )
+
+    def _store(self, records: Sequence[ChainRecord]) -> None:
+        """Record blocks. One whose features' rows cannot be encoded is recorded without those."""
+        try:
+            self._index.record_executed(records)
+        except (OverflowError, TypeError, ValueError):
+            for record in records:
+                with self._containing("feature_rows"):
+                    self._index.record_executed([record])
+                    continue
+                self._index.record_executed([replace(record, feature_rows=[])])
 
     async def _publish(self, item: _PendingUpdate) -> None:
         block, done = item.commit.block, item.done
@@ -281,7 +303,8 @@ class Ledger:
         self._batches.executed(block.height, item.commit.batch)
         fields = block.height, block.cid, block.time_ms, done.result, done.batch, item.fees
         self._feed.publish(BlockUpdate(*fields, done.refused))
-        await self._on_record(done.record)
+        with self._containing("chat"):
+            await self._on_record(done.record)
         if self.driver is not None:
             self.driver.post(done.event())
             if done.next_set is not None:

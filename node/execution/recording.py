@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
+from contextlib import nullcontext
 from typing import Any
 
 import msgspec
@@ -25,6 +26,7 @@ from outcry.node.execution.flows import flow_rows, has_postings
 from outcry.node.execution.history import offer_fills, order_ends, order_rows
 from outcry.node.execution.recorder import recorders
 from outcry.node.settlement.signers import encode_signers, signers_in
+from outcry.node.supervision import Containing
 from outcry.primitives import codec
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import data_hash
@@ -73,6 +75,7 @@ def chain_record(
     result: BlockResult,
     stake_token: int,
     in_force: ValidatorSet | None,
+    containing: Containing = nullcontext,
 ) -> storage.ChainRecord:
     """Everything that one executed block adds to the index.
 
@@ -89,10 +92,17 @@ def chain_record(
     events: defaultdict[type, list[Any]] = defaultdict(list)
     for event in result.events:
         events[type(event)].append(event)
+    orders: Sequence[storage.OrderRow] = []
+    flows: Sequence[storage.FlowRow] = []
+    with containing("history"):
+        orders = order_rows(result.events, events, height)
+        if any(map(has_postings, events)):
+            fund = insurance_address(network)
+            flows = flow_rows(result.events, stake_token, fund, day_ms, height)
     record = storage.ChainRecord(
         block=row,
         blocks=blocks,
-        orders=order_rows(result.events, events, height),
+        orders=orders,
         trades=[_trade(event, height, time_ms) for event in events[Filled]],
         private_trades=[_private_trade(event, height, time_ms) for event in events[OfferTaken]],
         filled=offer_fills(events),
@@ -127,12 +137,11 @@ def chain_record(
             storage.OpeningBalanceRow(day_ms, *item) for item in result.opening_balances
         ],
         marks=_marks(block),
-        flows=[]
-        if not any(map(has_postings, events))
-        else flow_rows(result.events, stake_token, insurance_address(network), day_ms, height),
+        flows=flows,
     )
     for recorder in recorders():
-        record = recorder.add_block(record, result.events, events)
+        with containing(type(recorder).__name__):
+            record = recorder.add_block(record, result.events, events)
     return record
 
 

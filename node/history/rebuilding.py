@@ -16,6 +16,7 @@ from outcry.node.execution.batch import decode_batch
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State, read_state
 from outcry.node.faults import SnapshotInvalid
+from outcry.node.supervision import Supervisor
 from outcry.node.sync.snapshots.contents import read_history
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.ipfs.cid import matches
@@ -59,7 +60,8 @@ def rebuild_rows(
     Errors: `RowsLost`, `BlockDamaged`, `BlockMissing`, and those of `Execution.record_again`.
     """
     network, last_mended = genesis.network_id(), first
-    execution = Execution(_state_before(index, folder, genesis, first), genesis.domain())
+    state = _state_before(index, folder, genesis, first)
+    execution = Execution(state, genesis.domain(), containing=Supervisor().containing)
     while execution.height < last_mended + INTACT_HEIGHTS_MAX:
         if (row := index.block(execution.height + 1)) is None:
             return

@@ -51,6 +51,7 @@ SHOWN: Final[Mapping[str, Shown]] = {
     "push_out": Shown(frozenset({"bundles", "bytes"})),
     "chat": Shown(frozenset({"synchronised", "absorbed", "failures", "taken"})),
     "feed": Shown(frozenset({"published", "cut_off"})),
+    "supervisor": Shown(frozenset({"failures"})),
     "p2p": Shown(
         frozenset({"bytes_in", "bytes_out", "messages_in", "messages_out"})
         | {

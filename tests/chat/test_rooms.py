@@ -23,7 +23,9 @@ from outcry.chat import (
 )
 from outcry.chat import _retention as retention
 from outcry.chat._retention import MESSAGE_BOUNDS
+from outcry.chat.message import ROOM_CHARS_MAX
 from outcry.chat.room import PARENT_WAIT_MS_MAX
+from outcry.chat.rooms import ROOMS_ITEMS_MAX
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import ChatRow, DiskFull, Index, _database
@@ -377,11 +379,9 @@ def test_a_room_does_not_inherit_what_was_said_under_its_name(make_node, author)
         node.post(author.wire("late", NOW_MS))
 
 
-def test_there_are_so_many_rooms_and_no_more(node, monkeypatch):
-    monkeypatch.setattr("outcry.chat.rooms.ROOMS_ITEMS_MAX", 2)
-    with pytest.raises(ValueError, match="at most 2"):
-        node.chat.set_rooms([ROOM, "#one", "#two"])
-    assert ROOM in node.chat.rooms
+def test_nodes_compare_the_most_rooms_with_the_longest_names(node):
+    node.chat.set_rooms([f"{number:0{ROOM_CHARS_MAX}}" for number in range(ROOMS_ITEMS_MAX)])
+    assert node.chat.differing(node.chat.answer(node.chat.overview(codec.AMOUNT_MAX))) == []
 
 
 @given(data=st.binary(max_size=200))

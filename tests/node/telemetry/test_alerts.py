@@ -95,6 +95,7 @@ CASES: dict[str, tuple[Values, Values]] = {
         {"pruning_missing_bytes": "0+0"},
     ),
     "OutcryIndexerBehind": ({"indexer_behind": "1001+25"}, {"indexer_behind": "25+0"}),
+    "OutcryPartFails": ({"supervisor_failures_total": "0+1"}, {"supervisor_failures_total": "3+0"}),
     "OutcryIndexerFails": ({"indexer_failures_total": "0+1"}, {"indexer_failures_total": "3+0"}),
     "OutcryPeerLags": ({"validator_rounds_behind": "51+0"}, {"validator_rounds_behind": "3+0"}),
     "OutcryPeerNotLinked": ({"peer_linked": "0+0"}, {"peer_linked": "1+0"}),

@@ -84,7 +84,7 @@ class PriceReporter:
         self._coin = chosen.stablecoin
         self._markets: dict[int, Terms] = {}
         self._known: object = None  # `_markets` hold until a market opens or changes its index
-        self._unstarted = list(self._sources)
+        self._tasks = list(self._sources)  # with those that they add for listed markets
         self._counted: dict[str, int] = {}
         self._reports = 0
         self._ticks: dict[int, int] = {}  # by market, in the newest report
@@ -100,9 +100,11 @@ class PriceReporter:
             await next_tick(REPORT_INTERVAL_MS / 1_000)
         log.info("oracle_started", sources=[source.name for source in self._sources])
         async with trio.open_nursery() as nursery:
+            started = 0
             while True:
-                while self._unstarted:
-                    nursery.start_soon(self._unstarted.pop().run)
+                for task in self._tasks[started:]:
+                    nursery.start_soon(task.run)
+                started = len(self._tasks)
                 post(self.report(self._now_ms()))
                 if self._has_moved() and self._due_ms():
                     post(BlocksWanted())
@@ -140,7 +142,7 @@ class PriceReporter:
             for view in views:
                 if view.terms.is_listed and view.market not in self._markets:
                     added = (it.follow(view.terms.asset, view.terms.tick) for it in self._sources)
-                    self._unstarted += filter(None, added)
+                    self._tasks += filter(None, added)
             self._markets = {view.market: view.terms for view in views}
             self._known = known
         return self._markets

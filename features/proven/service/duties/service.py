@@ -89,8 +89,10 @@ class ProvenDuties(Service):
     def _is_abandoned(self) -> bool:
         return self._ledger is not None and self._ledger.is_abandoned
 
-    async def run(self) -> None:
+    async def prepare(self) -> None:
         self._signatures.serve()
+
+    async def run(self) -> None:
         while self._node.anchor is not None:
             async with trio.open_nursery() as nursery:
                 if ledger := self._ledger:

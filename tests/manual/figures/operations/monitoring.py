@@ -98,6 +98,10 @@ FIGURES = [
     row("OutcryPruningInsufficient", "pruning cannot keep the disk's reserve free"),
     row("OutcryIndexerBehind", "the history is more than {:,.0f} blocks behind"),
     row("OutcryIndexerFails", "the history cannot be written"),
+    row(
+        "OutcryPartFails",
+        "a [part of the node](node.md#exit-codes), such as chat, has failed in the last 10 minutes",
+    ),
     row("OutcryPeerLags", "a validator is more than {:.0f} rounds behind"),
     row("OutcryPeerNotLinked", "a link to a validator is missing"),
     row(
