@@ -143,9 +143,10 @@ async def open_validator(config: Config, keys: NodeKeys, now_ms: int) -> AsyncIt
         open_node(replace(config, timing=OnDemand()), keys, clock=clock) as node,
         trio.open_nursery() as nursery,
     ):
+        validator = Validator(node, api.url, clock)
         if (newest := node.index.newest()) is not None:  # no block may be older than its parent
             clock.skip_to(newest.time_ms)
-        validator = Validator(node, api.url, clock)
+            validator.height, validator.time_ms = newest.height, newest.time_ms
         await nursery.start(validator.follow_blocks)
         await nursery.start(node.run)
         await nursery.start(api.serve, node)
