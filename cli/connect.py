@@ -1,5 +1,6 @@
 """Opens a wallet and connects a client from a command's options, and warns of deadlines."""
 
+import sys
 import time
 from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager, contextmanager
@@ -27,14 +28,16 @@ from outcry.cli.output import (
     print_json,
     print_remarks,
     progress,
+    progress_paused,
     say,
     warn,
 )
+from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
-    from outcry.client import RefusedByNode, Submission, Trader, Viewer, Wallet
+    from outcry.client import RefusedByNode, Submission, TermSheet, Trader, Viewer, Wallet
 
 T = TypeVar("T")
 
@@ -217,6 +220,7 @@ async def open_trader(
         network=known,
         on_busy=_print_busy,
         on_unsafe=_print_unsafe,
+        approve_terms=ask_about_terms if sys.stdin.isatty() else None,
     ) as trader:
         trader._limits.confirm = confirm_limit
         await warn_by_node(trader)
@@ -261,6 +265,16 @@ def as_trader(options: OwnerOptions, work: "Callable[[Trader], Awaitable[T]]", e
             return await work(trader)
 
     return run(connected)
+
+
+def ask_about_terms(sheet: "TermSheet") -> bool:
+    """Show terms and ask the user; this needs a terminal. Errors: Abort if the user declines."""
+    with progress_paused():
+        say(f"Only one node vouches for the terms of {sheet.subject}:")
+        for one in sheet.flattened():
+            say(f"  {harmless(one.line)}")
+        say(f"To compare them with another node's: outcry terms show {sheet.subject} --node URL")
+        return typer.confirm("Accept these terms?", abort=True, err=True)
 
 
 def _print_unsafe(warning: str) -> None:

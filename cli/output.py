@@ -18,6 +18,8 @@ from outcry.primitives.text.human_text import escaped, harmless
 from outcry.primitives.text.wording import shortened
 
 if TYPE_CHECKING:
+    from rich.status import Status
+
     from outcry.client import LimitNeeded
 
 LINE_S = 10.0  # between two progress lines if there is no terminal
@@ -25,6 +27,7 @@ INSTANT_MS_MAX = 253_402_300_799_000  # the end of the year 9999; a key may expi
 _STEP = 1_000  # from a unit of bytes to the next
 
 WARNINGS: list[str] = []  # those that this command has printed with `warn`
+_SPINNERS: "list[Status]" = []  # those that `progress` shows now
 
 
 def write_any_text() -> None:
@@ -234,8 +237,24 @@ def progress(what: str) -> Iterator[None]:
     if not console.is_terminal:
         yield
         return
-    with console.status(f"{what} ..."):
+    with console.status(f"{what} ...") as spinner:
+        _SPINNERS.append(spinner)
+        try:
+            yield
+        finally:
+            _SPINNERS.remove(spinner)
+
+
+@contextmanager
+def progress_paused() -> Iterator[None]:
+    """Hide what `progress` shows, which would overwrite a question."""
+    for spinner in reversed(_SPINNERS):
+        spinner.stop()
+    try:
         yield
+    finally:
+        for spinner in _SPINNERS:
+            spinner.start()
 
 
 @contextmanager

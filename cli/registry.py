@@ -55,6 +55,7 @@ _CORE = [
     Command("book", Heading.TRADING, "outcry.cli.book"),
     Command("trades", Heading.TRADING, "outcry.cli.trades"),
     Command("market", Heading.TRADING, "outcry.cli.market"),
+    Command("terms", Heading.TRADING, "outcry.cli.order.terms"),
     Command("account", Heading.TRADING, "outcry.cli.account", through_vault=True),
     Command("withdraw", Heading.TRADING, "outcry.cli.withdraw", through_vault=True),
     Command("page", Heading.TRADING, "outcry.cli.page"),

@@ -106,6 +106,9 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.client.stream import Update as Update
     from outcry.client.talk import ChatView as ChatView
     from outcry.client.talk import room_name as room_name
+    from outcry.client.terms.faults import TermsContradicted as TermsContradicted
+    from outcry.client.terms.faults import TermsUnconfirmed as TermsUnconfirmed
+    from outcry.client.terms.sheets import TermSheet as TermSheet
     from outcry.client.trader import Trader as Trader
     from outcry.client.trader import TraderStatistics as TraderStatistics
     from outcry.client.viewer import Viewer as Viewer

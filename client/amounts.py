@@ -125,6 +125,11 @@ def plain(value: Decimal) -> str:
     return shown.rstrip("0").rstrip(".") if "." in shown else shown
 
 
+def price_step(tick: Decimal, lot: Decimal) -> Decimal:
+    """Return the price that one tick is, if a tick pays `tick` tokens for `lot` tokens."""
+    return _EXACT.divide(tick, lot)
+
+
 class Grid:
     """A market's tick and lot sizes, with methods to parse and format prices and sizes.
 
@@ -163,7 +168,7 @@ class Grid:
         tick = to_tokens(tick_units, self.quote.decimals)
         # tick_units / lot_units need not be a finite decimal: prices go by value of a lot.
         self._tick_per_lot = tick
-        self.price_step = _EXACT.divide(tick, self.size_step)
+        self.price_step = price_step(tick, lot)
 
     def price(self, value: Amount) -> int:
         """Convert a price in quote tokens per base token to ticks.

@@ -24,6 +24,7 @@ from outcry.client.faults import (
 )
 from outcry.client.genesis import check_receiver, check_receivers
 from outcry.client.logs import get_logger
+from outcry.client.terms.guard import TermsGuard
 from outcry.client.transport.polling import poll
 from outcry.client.views import AccountView, Status
 from outcry.exchange.admission import check_actions
@@ -48,6 +49,7 @@ class Money(Withdrawing):
 
     _is_insisting: bool
     _chain: Chain | None
+    _terms: TermsGuard
 
     @property
     @abstractmethod
@@ -190,7 +192,12 @@ class Money(Withdrawing):
             yield sent
 
     async def _check_payable(self, action: Withdraw, status: Status | None) -> None:
-        """Raise `TokenUnpayable` for a frozen token. No node can stop a request to the vault."""
+        """Confirm the fee, and raise `TokenUnpayable` for a frozen token.
+
+        The wallet's key signs a symbol and decimal amounts, so it needs no other terms. No node can
+        stop a request to the vault.
+        """
+        await self._terms.check_payout_fee(action)
         if not self._is_insisting and action.token in self.known_tokens.contracts:
             symbol = self.known_tokens[action.token].symbol
             await check_withdrawal(self._chain, status or await self.status(), action, symbol)
@@ -381,6 +388,7 @@ class Money(Withdrawing):
         """
         if self.address != self.wallet.account:
             raise NotMainAccount("the vault takes actions only for the wallet's main account")
+        await self._terms.check(actions)
         encoded = encode_for_vault(self.genesis, await self._limits.limited_for_vault(actions))
         mined = await self.chain.act(encoded)
         return Submission(mined.envelope, 0, None, len(actions), mined.begun_ms)

@@ -49,6 +49,8 @@ from outcry.client.orders.switch import keep_alive
 from outcry.client.pinning.network import NetworkPin
 from outcry.client.prices.limits import Limits
 from outcry.client.talk import AllSaid, room_name, sign_talk
+from outcry.client.terms.accepting import AcceptingTerms
+from outcry.client.terms.guard import TermsApproval, TermsGuard
 from outcry.client.transport.http import BUSY_S, HttpStatistics, Nodes
 from outcry.client.viewer import ROWS_DEFAULT, open_nodes
 from outcry.client.views import FilesView, FillView, OrderView
@@ -81,7 +83,7 @@ class TraderStatistics:
     nonce_collisions: int
 
 
-class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
+class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys, AcceptingTerms):
     """A client that signs with a wallet, and also has every `Viewer` method.
 
     Create one with `connect`. It acts for the account at `address`, which is the wallet's main
@@ -101,14 +103,17 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
         super().__init__(nodes, genesis)
         self._chain = chain
         self._pin = NetworkPin(wallet, genesis)
+        self._terms = TermsGuard(self, wallet, self._pin)
         if chain is not None:
             chain._contracts = self.known_tokens.contracts
+            chain._check_token = partial(self._terms.check_deposit, endpoints=chain._rpc.urls)
         self._proofs = Proofs(nodes, genesis, self.validators_proven, wallet)
         seals = self._seals if sealed else None
         self._submitter = Submitter(nodes, wallet, genesis, seals, self._bond_witnesses)
         self._submitter.is_perpetual = lambda market: self._known.terms(market) is not None
         self._limits = Limits(self, self._submitter.height, self.is_development)
         self._submitter.last_valid = self._limits.last_valid
+        self._submitter.check_terms = self._terms.check
         self.wallet = wallet
         self.address = wallet.account
         self._number = 0
@@ -130,6 +135,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
         busy_s: float = BUSY_S,
         on_busy: Callable[[RefusedByNode], None] = lambda _: None,
         on_unsafe: Callable[[str], None] | None = None,
+        approve_terms: TermsApproval | None = None,
         join: bool = False,
         join_s: float = JOIN_S,
     ) -> AsyncIterator[Self]:
@@ -145,6 +151,10 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
         If the network runs a protocol version with a known vulnerability that allows theft, a
         warning is logged or passed to `on_unsafe`. This happens on connecting, and again before the
         first request that detects another such version.
+
+        Nothing is signed with the terms of a later market or token until they are confirmed. If
+        neither the wallet, nor the chain, nor two of your nodes do that, `approve_terms` is given
+        the `TermSheet`. Unless it returns true, `TermsUnconfirmed` is raised; see `accept_terms`.
 
         If `join` is true, orders and cancellations made while an envelope is in flight are batched
         into the next envelope. That envelope is sent `join_s` seconds after the previous one, or
@@ -168,6 +178,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
                     )
                 trader = cls(nodes, genesis, wallet, chain, sealed=sealed)
                 trader._pin.endpoints = endpoints or evm_if_needed
+                trader._terms.approve = approve_terms
                 await trader.learn_markets(status)
                 if join:
                     await stack.enter_async_context(trader._joining(join_s))
@@ -431,6 +442,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys):
         """
         if self._is_insisting:
             return await self.insist(actions)
+        await self._terms.check(actions)  # before a limit is shown in them, or calls are joined
         actions = await self._limits.limited(actions)
         if self._joiner is None:
             return await self._send_envelope(actions, lifetime_blocks)

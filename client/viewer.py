@@ -63,6 +63,7 @@ if TYPE_CHECKING:  # methods that need more than answers import it: see `client.
     from outcry.client.prices.limits import Limits
     from outcry.client.prices.price_check import PriceCheck
     from outcry.client.stream import Stream
+    from outcry.client.terms.sheets import ShownSheets, TermSheet
     from outcry.client.transport.http import HttpStatistics, Nodes
     from outcry.exchange.types.genesis import StakingGenesis, Token
     from outcry.exchange.types.network import NetworkGenesis
@@ -119,6 +120,12 @@ class Viewer(Listener, AccountOrderQueries, ViewerFeatures):
             return (await self.status()).height
 
         return Limits(self, height)
+
+    @cached_property
+    def _shown(self) -> ShownSheets:
+        from outcry.client.terms.sheets import ShownSheets
+
+        return ShownSheets()
 
     @classmethod
     @asynccontextmanager
@@ -309,6 +316,17 @@ class Viewer(Listener, AccountOrderQueries, ViewerFeatures):
         if listed.perpetuals > len(self._known.perpetual_symbols()):
             await self.perpetuals()
         return [market for market in found if not market.closed]
+
+    async def term_sheet(self, subject: str) -> TermSheet | None:
+        """Return the terms that the node tells for a subject, or None if the genesis has them.
+
+        A subject is the symbol of a market or token, or "outcome:7", "fund:192", "validator:NAME",
+        "offer:ACCOUNT:5" or "payout-fee:LINK". The sheet prints in plain figures, and has a
+        `fingerprint` for `accept_terms`.
+        """
+        from outcry.client.terms.sheets import read_sheet
+
+        return await read_sheet(self, subject)
 
     def symbols(self, *, closed: bool = True) -> list[str]:
         """Return the symbols of all known spot markets, by default including `closed` ones."""

@@ -8,10 +8,11 @@ On a network with real money it would come from a wallet.
 
 from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
+from functools import partial
 
 import trio
 
-from outcry.client import RefusedByNode, Trader, Viewer, Wallet
+from outcry.client import RefusedByNode, TermSheet, Trader, Viewer, Wallet
 from outcry.client.pinning.network import note_development
 from outcry.devnet.cluster import Cluster, Progress
 from outcry.devnet.faults import DevnetFault, NotReadyInTime
@@ -35,6 +36,11 @@ def wallet_of(name: str, network: bytes) -> Wallet:
     return wallet
 
 
+def _is_honest(_sheet: TermSheet) -> bool:
+    """The bots take the word of their own nodes."""
+    return True
+
+
 @asynccontextmanager
 async def open_traders(
     cluster: Cluster,
@@ -54,10 +60,8 @@ async def open_traders(
     wallets = [wallet_of(name, genesis.network_id()) for name in wanted]
     evm = cluster.state.evm
     async with AsyncExitStack() as stack:
-        traders = [
-            await stack.enter_async_context(Trader.connect(nodes, wallet, evm=evm, sealed=sealed))
-            for wallet in wallets
-        ]
+        connect = partial(Trader.connect, nodes, evm=evm, sealed=sealed, approve_terms=_is_honest)
+        traders = [await stack.enter_async_context(connect(wallet)) for wallet in wallets]
         needs = list(zip(traders, wanted.values(), strict=True))
         poor = {
             trader.wallet.account: tokens

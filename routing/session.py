@@ -121,6 +121,8 @@ class Routing:
         simulator = reader(settings.simulation_endpoints) if settings.simulation_endpoints else None
         private = reader(relays, only_sends=simulator is not None) if relays else None
         try:
+            if trader is not None and trader.genesis.exchange.chain_id == settings.chain_id:
+                await trader._terms.learn_tokens(settings.endpoints)
             yield cls(settings, wallet, records, chain, private, trader, rng, simulator)
         finally:
             with trio.CancelScope(shield=True):

@@ -164,7 +164,10 @@ def _read_list(path: Path, chain_id: int) -> list[ChainToken]:
 
 
 def _network_tokens(trader: Trader) -> Iterator[ChainToken]:
+    """The network's tokens, but none whose contract is only a node's word."""
     for token_id, contract in trader.known_tokens.contracts.items():
+        if not trader._terms.has_token(token_id):
+            continue
         token, digits = trader.known_tokens[token_id], len(str(contract.scale)) - 1
         if contract.scale == 10**digits:  # any other scale says nothing about the decimals
             yield ChainToken(token.symbol, contract.address, token.decimals + digits)

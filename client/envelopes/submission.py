@@ -84,6 +84,7 @@ class Submitter:
         self._key = wallet.trading
         self.is_perpetual: Callable[[int], bool] = lambda _: False  # of a market's number
         self.last_valid: Callable[[Sequence[Action], int], int] = lambda _, wanted: wanted
+        self.check_terms: Callable[[Sequence[Action]], Awaitable[None]] | None = None
         self._account = wallet.account
         self.holder = wallet.account  # who lists the key, and counts its nonces
         self._genesis = genesis
@@ -135,6 +136,8 @@ class Submitter:
         Errors: `MalformedEnvelope`, `RefusedByNode`, `NodeUnreachable`, `OutcomeUnknown`,
             `ReceiptInvalid`.
         """
+        if self.check_terms is not None:
+            await self.check_terms(actions)
         attempt, seals, curable = 0, self._seals, {NONCE_USED, _EXPIRED, _BAD_SEAL}
         refusing: set[str] = set()  # the nodes that would take it only without a seal
         if not any(map(self.needs_seal, actions)):
@@ -184,6 +187,8 @@ class Submitter:
 
     async def sign(self, actions: Sequence[Action], lifetime_blocks: int) -> bytes:
         """An envelope's wire bytes with the next nonce, not sent."""
+        if self.check_terms is not None:
+            await self.check_terms(actions)
         nonce = await self._nonce(actions)
         last_valid = self.last_valid(actions, await self.height() + lifetime_blocks)
         await trio.lowlevel.checkpoint()  # a caller may sign thousands in a row

@@ -8,7 +8,7 @@ carried out once, whatever endpoints say: `client.evm.sending` has the rules.
 """
 
 import time
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, replace
 from functools import partial
@@ -111,6 +111,7 @@ class Chain:
         self._wallet = wallet
         self._genesis = genesis
         self._contracts = dict(enumerate(genesis.contracts))  # a trader adds later tokens
+        self._check_token: Callable[[int], Awaitable[None]] | None = None  # and confirms them
         self._network = genesis.network_id().hex()
         self._sending = Sending(rpc, wallet, genesis.exchange.chain_id)
         self._depositing = trio.Lock()
@@ -166,7 +167,7 @@ class Chain:
 
     async def approve(self, token: int, units: int) -> Mined:
         """Approve the vault to spend `units` of a token. `deposit` does this for you if needed."""
-        contract = self._contracts[token]
+        contract = await self._confirmed_contract(token)
         vault = checksum_address(self._genesis.vault)
         data = calldata(APPROVE, vault, units * contract.scale)
         try:
@@ -190,7 +191,7 @@ class Chain:
         """Deposit `units` of a token for `account`, by default the wallet's; see
         `Trader.deposit`.
         """
-        contract = self._contracts[token]
+        contract = await self._confirmed_contract(token)
         given = token, units, checksum_address(account or self._wallet.account)
         wanted = self._wanted("deposit", *given)
         async with self._depositing:  # what the vault may take is for one deposit
@@ -204,6 +205,11 @@ class Chain:
         else:
             self._sending.end(done)
         return self._mined(done)
+
+    async def _confirmed_contract(self, token: int) -> TokenContract:
+        if self._check_token is not None:
+            await self._check_token(token)
+        return self._contracts[token]
 
     async def entry_now(self, mined: Mined) -> int | None:
         """Return the current index of a deposit or request in the vault's inbox.

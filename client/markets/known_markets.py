@@ -4,10 +4,10 @@
     known.learn(await viewer.markets())
     number, market = known.find("XOM-USD")
 
-The genesis is proven by the network's id. For markets that were opened later, the node is trusted.
-The terms of perpetual markets follow from the genesis; if an upgrade has brought them, the node
-tells their numbers. For those that operators have listed, it also tells the steps. It is also
-trusted for the fees and margins that proposals have changed.
+The genesis is proven by the network's id, and the first perpetual markets follow from it. The
+`later` markets are a node's word, which `client.terms` confirms before anything is signed. They
+include the first perpetual markets if an upgrade has brought them, since the node then tells their
+numbers. It also tells the fees and margins that proposals have changed, which no order names.
 """
 
 from collections.abc import Iterable, Mapping
@@ -34,6 +34,7 @@ class KnownMarkets:
     def __init__(self, genesis: NetworkGenesis) -> None:
         self.tokens = KnownTokens(genesis)
         self.closed: set[str] = set()  # the symbols of spot markets; none opens again
+        self.later: set[int] = set()  # the numbers that do not follow from the genesis
         self._markets = dict(enumerate(genesis.exchange.markets))
         self._genesis = genesis.exchange
         self._terms: dict[int, Terms] = {}
@@ -48,6 +49,14 @@ class KnownMarkets:
 
     def __contains__(self, symbol: str) -> bool:
         return any(market.symbol == symbol for market in self._markets.values())
+
+    def has_number(self, number: int) -> bool:
+        """Whether a market with this number is known."""
+        return number in self._markets
+
+    def next_number(self) -> int:
+        """The number that a market gets if it is opened now."""
+        return max(self._markets) + 1
 
     def symbols(self) -> list[str]:
         """The symbols of spot markets."""
@@ -74,9 +83,11 @@ class KnownMarkets:
         if all(
             numbers.get(terms.market.symbol) == number
             and number not in self._markets
+            and terms.market.symbol not in self
             and 0 <= number < MARKETS_EVER_ITEMS_MAX
             for number, terms in opened.items()
         ):
+            self.later.update(opened)
             self._open(opened)
 
     def learn_listed(self, number: int, terms: Terms) -> None:
@@ -84,6 +95,7 @@ class KnownMarkets:
         symbol = terms.market.symbol
         is_taken = symbol in self or any(it.asset == terms.asset for it in terms_of(self._genesis))
         if not is_taken and number not in self._markets and 0 <= number < MARKETS_EVER_ITEMS_MAX:
+            self.later.add(number)
             self._open({number: terms})
 
     def _open(self, opened: dict[int, Terms]) -> None:
@@ -116,7 +128,7 @@ class KnownMarkets:
 
     def learn(self, told: Iterable[MarketView]) -> None:
         """Take in what a node says of markets that are not known yet, if they can be what it says:
-        none takes the name of another pair, or of a market in the genesis."""
+        none takes the name of another pair, or of a known market."""
         in_genesis = {market.symbol for market in self._genesis.markets}
         symbols = set(self.tokens.symbols())
         for view in told:
@@ -125,7 +137,8 @@ class KnownMarkets:
             if view.id in self._markets or not {view.base, view.quote} <= symbols:
                 continue
             market = self._market(view)
-            if market.symbol not in in_genesis and is_possible(market, self._genesis, self.tokens):
+            if market.symbol not in self and is_possible(market, self._genesis, self.tokens):
+                self.later.add(view.id)
                 self._markets[view.id] = market
 
     def _market(self, view: MarketView) -> Market:

@@ -3,7 +3,8 @@
     number, token = viewer.known_tokens.find("USD")
     viewer.known_tokens[balance.token].decimals
 
-The genesis is proven by the network's id. For later tokens, the node is trusted.
+The genesis is proven by the network's id. Later tokens are a node's word, which `client.terms`
+confirms before anything is signed.
 """
 
 import re

@@ -4,12 +4,16 @@ from outcry.answers.orders import OfferView, PrivateTradeView
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
 from outcry.client.orders.placing import Orders
+from outcry.client.terms.guard import TermsGuard
+from outcry.client.terms.sheets import offer_sheet
 from outcry.client.viewer import ROWS_DEFAULT
 from outcry.exchange.types.actions import Accept, Offer, Side
 
 
 class Offers(Orders):
     """The methods of `Trader` for private offers."""
+
+    _terms: TermsGuard
 
     async def offer(
         self,
@@ -28,9 +32,15 @@ class Offers(Orders):
         return await self.batch([Offer(order, to, until_ms)])
 
     async def accept(self, offer: OfferView, size: Amount | None = None) -> Submission:
-        """Accept a private offer. `size` defaults to the offer's entire remaining size."""
+        """Accept a private offer. `size` defaults to the offer's entire remaining size.
+
+        The signature names the offer's number but not its price, so its terms must be confirmed.
+
+        Errors: `TermsUnconfirmed`, `TermsContradicted`.
+        """
         number, _ = self._known.find(offer.market)
         lots = offer.left if size is None else self.grid(offer.market).size(size)
+        await self._terms.require(offer_sheet(self, offer))
         return await self.batch([Accept(number, offer.offer, lots)])
 
     async def private_trades(self, *, limit: int = ROWS_DEFAULT) -> list[PrivateTradeView]:

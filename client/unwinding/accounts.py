@@ -75,12 +75,13 @@ async def _withdrawals(draft: Draft) -> None:
     draft.free[0].update(draft.take(0, "balance"))
     for token, units in sorted((+draft.free[0]).items()):
         symbol, amount = draft.amount(token, units)
-        action = trader.withdrawal(symbol, amount)
+        fee = None if await trader._terms.knows_payout_fee(token) else 0  # the wallet claims it
+        action = trader.withdrawal(symbol, amount, fee=fee)
         draft.add(
             0,
             "balance",
             f"withdraw {symbol} to the wallet",
-            partial(_withdraw, trader, symbol, amount),
+            partial(_withdraw, trader, symbol, amount, fee),
             {token: units},
             costs={token: action.fee},
             gas=0 if trader.is_sent(action) else CLAIM_GAS,
@@ -89,8 +90,8 @@ async def _withdrawals(draft: Draft) -> None:
         draft.receives[token] += units - action.fee
 
 
-async def _withdraw(trader: Trader, symbol: str, amount: str) -> None:
-    await trader.confirm(await trader.withdraw(symbol, amount))
+async def _withdraw(trader: Trader, symbol: str, amount: str, fee: int | None) -> None:
+    await trader.confirm(await trader.withdraw(symbol, amount, fee=fee))
 
 
 async def _delays(draft: Draft) -> None:

@@ -169,6 +169,7 @@ def _choose_key(draft: Draft, views: list[AccountView]) -> None:
         trader._nodes, temporary, trader.genesis, trader._seals, trader._bond_witnesses
     )
     signer.is_perpetual = trader._submitter.is_perpetual
+    signer.check_terms = trader._submitter.check_terms
     draft.trader._submitter, draft.trader._joiner = signer, None
     if not may_act(temporary):
         draft.add(0, "key", "authorize a temporary key for these steps", authorize)

@@ -2,13 +2,17 @@
 
 from string import digits
 
+from msgspec.structs import astuple
+
 from outcry.client import amounts
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
 from outcry.client.faults import AmountOffGrid
 from outcry.client.markets.words import market_symbol
 from outcry.client.namespace import TraderNamespace
+from outcry.client.terms.sheets import spot_sheet
 from outcry.exchange.types.faults import InsufficientFunds
+from outcry.exchange.types.genesis import Market
 from outcry.features.amm.types.actions import OpenMarketWithPoolFee
 from outcry.features.credentials.types.actions import OpenRestrictedMarket
 from outcry.features.credentials.types.requirements import ClaimRequirement
@@ -68,6 +72,8 @@ class ListingsTrader(TraderNamespace):
                 "free; deposit more"
             )
         opening = action if pool_fee_percent is None else _with_pool_fee(action, pool_fee_percent)
+        sheet = spot_sheet(tokens, self._client._known.next_number(), Market(*astuple(action)))
+        self._client._terms.records.expect(sheet.alone)
         if requirement is not None:
             return await self._client.batch([OpenRestrictedMarket(opening, requirement)])
         return await self._client.batch([opening])

@@ -12,7 +12,7 @@ from outcry.exchange.admission import SINCE
 from outcry.exchange.types.faults import UnknownAccount
 from outcry.exchange.types.genesis import Market
 from outcry.features.amm.client.estimates import Estimate
-from outcry.features.amm.client.routing import Router, find_routes
+from outcry.features.amm.client.routing import Router
 from outcry.features.amm.client.viewer import AmmViewer
 from outcry.features.amm.types.actions import Convert
 from outcry.primitives.codec import AMOUNT_MAX
@@ -141,7 +141,7 @@ class OutcryVenue(Venue):
         await self._check_version()
         markets, free = trader._known.spot_markets(), await self._free(first)
         viewer = AmmViewer(trader) if free is None else trader.liquidity  # which knows the tier
-        routes = find_routes(markets, first, last)
+        routes = viewer._routes(first, last)
         depths = await viewer._depths(number for route in routes for number in route)
         router = Router(markets, depths, await viewer._taker_rates(), first, routes)
         if not router.routes:

@@ -13,6 +13,7 @@ from outcry.client.store import wallet_store
 from outcry.connector.api import now_ms
 from outcry.connector.keys import Profile
 from outcry.connector.service import JOIN_S, open_connector
+from tests.trusting import accept_any
 from tests.waiting import WAIT_S
 
 
@@ -86,7 +87,9 @@ async def running(node_url, profile, **options):
     """Start a connector, and yield a bot that uses it."""
     key, warnings = profile.key(), []
     async with (
-        Trader.connect(node_url, key.wallet(), join=True, join_s=JOIN_S) as trader,
+        Trader.connect(
+            node_url, key.wallet(), join=True, join_s=JOIN_S, approve_terms=accept_any
+        ) as trader,
         open_connector(trader.acting_for(key.account), profile, warnings.append, **options) as it,
         http_client() as http,
     ):

@@ -7,12 +7,15 @@ from outcry.client.wallet import AUTHORIZED_S
 from outcry.connector.account import sender
 from outcry.primitives import keystore
 from tests.connector.bot import profile_in, running
+from tests.trusting import accept_any
 from tests.waiting import WAIT_S
 
 
 @asynccontextmanager
 async def funded(node):
-    async with Trader.connect(node.url, node.wallet(USD=200_000, XOM=100_000)) as trader:
+    async with Trader.connect(
+        node.url, node.wallet(USD=200_000, XOM=100_000), approve_terms=accept_any
+    ) as trader:
         await trader.confirm(await trader.authorize())
         await trader.confirm(await trader.perpetuals.add_margin("USD", 100_000))
         yield trader

@@ -27,6 +27,7 @@ from outcry.node.genesis.document import load_genesis
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
 from tests.devnet.newer_release import FOLLOWING, Greet, in_package, newer_release
 from tests.devnet.scenarios import start_load
+from tests.trusting import accept_any
 from tests.waiting import recorded_block
 
 pytestmark = pytest.mark.cluster
@@ -172,7 +173,9 @@ async def funded(cluster, genesis, count):
 def connected(cluster, number):
     """A funded trader of the network."""
     wallet = Wallet.from_hex(cluster.state.traders[number].evm_secret)
-    return Trader.connect(cluster.node("v1").api, wallet, evm=cluster.state.evm)
+    return Trader.connect(
+        cluster.node("v1").api, wallet, evm=cluster.state.evm, approve_terms=accept_any
+    )
 
 
 async def trade_perpetuals(cluster):

@@ -19,6 +19,7 @@ from tests.page.test_money import ROLLUP_MS, expect_free
 from tests.page.test_pages import fits
 from tests.page.trading import Form, cell, fact, number, press, rows, show
 from tests.page.wallet import funded
+from tests.trusting import accept_any
 from tests.waiting import wait_until
 
 FUNDS = {"USD": 10_000, "XOM": 10_000, "ETH": 10}
@@ -54,7 +55,7 @@ def cluster(node, folder):
 @contextmanager
 def other_trader(node):
     wallet = node.wallet(USD=10**6, XOM=10**6, BTC=5)
-    with Trader.connect(node.url, wallet, evm=node.evm) as trader:
+    with Trader.connect(node.url, wallet, evm=node.evm, approve_terms=accept_any) as trader:
         trader.confirm(trader.authorize(Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW))
         yield trader
 

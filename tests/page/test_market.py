@@ -15,6 +15,7 @@ from outcry.client.synchronous import Trader
 from outcry.devnet.steering import steer
 from tests.page.browser import PHONE, serious_faults
 from tests.page.wallet import funded_many
+from tests.trusting import accept_any
 from tests.waiting import wait_until
 
 STALE = re.compile("stale")
@@ -27,7 +28,9 @@ def people(cluster):
     with ExitStack() as stack:
         traders = []
         for wallet in funded_many(cluster.layout, 3):
-            connecting = Trader.connect(cluster.state.nodes[0].api, Wallet.from_hex(wallet.secret))
+            connecting = Trader.connect(
+                cluster.state.nodes[0].api, Wallet.from_hex(wallet.secret), approve_terms=accept_any
+            )
             trader = stack.enter_context(connecting)
             trader.confirm(trader.authorize())
             traders.append((trader, wallet))

@@ -24,6 +24,7 @@ from outcry.primitives.codec import AMOUNT_MAX
 from outcry.testing import local_node
 from tests.client.notes.pool_network import Forger
 from tests.features.funds.local_fund import FUND, MARKET, open_fund
+from tests.trusting import accept_any
 
 FUNDS = {"USD": 20_000, "XOM": 50_000, "ETH": 2}
 TURN_MS = 600_000
@@ -54,7 +55,7 @@ def invested(node, *parts, wallet=None):
 def _funded(node, wallet):
     node.deposit(wallet.address, **FUNDS)
     node.mint(wallet.address)
-    with Trader.connect(node.url, wallet, evm=node.evm) as trader:
+    with Trader.connect(node.url, wallet, evm=node.evm, approve_terms=accept_any) as trader:
         trader.confirm(trader.authorize(~Scope(0)))
         yield trader
 

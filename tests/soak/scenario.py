@@ -41,6 +41,7 @@ from tests.rehearsal.checks import Failure
 from tests.soak import checks, steps, users
 from tests.soak.report import MB, Kill, Report, Sample, Size, say
 from tests.soak.validator import AGREEMENT, MAIN, NAME, POLL_S, WAIT_S_MAX, WORKERS, Validator
+from tests.trusting import accept_any
 
 ARCHIVE = "g0"
 ACCOUNTS = 20
@@ -133,7 +134,9 @@ class Soak:
         async with AsyncExitStack() as stack:
             api, evm = self._validator.api, cluster.state.evm
             prober, trader, partner, *others = [
-                await stack.enter_async_context(Trader.connect(api, wallet, evm=evm))
+                await stack.enter_async_context(
+                    Trader.connect(api, wallet, evm=evm, approve_terms=accept_any)
+                )
                 for wallet in wallets
             ]
             public = steps.PublicSteps(cluster, trader, partner)

@@ -256,10 +256,12 @@ async def open_room(
     if is_private(room):
         assert wallet is not None, "only members can read there"
         async with open_private(node, wallet, file) as (trader, private):
+            trader._terms.approve = None  # the room has the keyboard
             yield PrivateRoom(trader, private, room)
     elif wallet is None:
         async with open_viewer(node) as viewer:
             yield PublicRoom(viewer, None, room_name(room))
     else:
         async with open_trader(node, wallet, account=account) as trader:
+            trader._terms.approve = None
             yield PublicRoom(trader, trader, room_name(room))

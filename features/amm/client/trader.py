@@ -28,7 +28,7 @@ from outcry.features.amm.client.planning import (
     units_of,
 )
 from outcry.features.amm.client.prices import bound_of, bound_text
-from outcry.features.amm.client.routing import Quote
+from outcry.features.amm.client.routing import Quote, Route
 from outcry.features.amm.client.viewer import SLIPPAGE_PERCENT, SLIPPAGE_PPM_MAX, AmmViewer
 from outcry.features.amm.types.actions import (
     REWARD_DAYS_MAX,
@@ -248,6 +248,9 @@ class AmmTrader(AmmViewer, TraderNamespace):
         grid = self._client.grid(market)
         units = 0 if str(amount).strip() == "0" else amounts.units(amount, grid.quote)
         return await self._client.batch([SetCover(grid.market, units)])
+
+    def _routes(self, first: int, last: int) -> list[Route]:
+        return self._client._terms.usable(super()._routes(first, last))
 
     async def _tier(self) -> int:
         standing = (await self._client.account(self._client.address)).fees

@@ -114,7 +114,7 @@ class AmmViewer(Namespace):
         if first == last and not via:
             raise InvalidRoute(f"both tokens are {got.symbol}; name two different ones")
         markets = self._client._known.spot_markets()
-        routes = [self._route(via, first, last)] if via else find_routes(markets, first, last)
+        routes = [self._route(via, first, last)] if via else self._routes(first, last)
         pair = f"from {given.symbol} to {got.symbol}"
         if not routes:
             raise NoRoute(f"no route of up to three markets leads {pair}; see outcry market list")
@@ -136,6 +136,9 @@ class AmmViewer(Namespace):
         is_cheaper = whole(quote.given, given) > whole(quote.got, got)
         tokens = market_pair(self._client, *((got, given) if is_cheaper else (given, got)))
         return quote.checked(*tokens, given, await read_reference(self._client, *tokens))
+
+    def _routes(self, first: int, last: int) -> list[Route]:
+        return find_routes(self._client._known.spot_markets(), first, last)
 
     def _route(self, symbols: Sequence[str], token: int, last: int) -> Route:
         """Convert market symbols into a route from `token` to `last`.

@@ -13,6 +13,7 @@ from outcry.features.funds.client.previews import (
     tokens_of,
 )
 from outcry.features.funds.client.shareholder import Shareholder
+from outcry.features.funds.client.terms import fund_sheet
 from outcry.features.funds.lib.planning import offer_for
 from outcry.features.funds.types.actions import JoinQueue
 from outcry.features.funds.types.assets import Pair
@@ -66,6 +67,7 @@ class QueueJoiner(Shareholder):
                 approve(await self._preview(fund, action, fees))
                 if joined := await self._joined(trader, begun):  # while the user was deciding
                     return joined
+            await trader._terms.require(fund_sheet(trader, fund))
             async with self._holdings.newest():
                 await self._prover.require()
                 begun.begin(action)

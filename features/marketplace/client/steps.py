@@ -145,6 +145,8 @@ class StepMethods(ShopSender):
 
     async def _units(self, purchase: int, refund: Amount) -> int:
         view = await self.purchase(purchase)
+        if refund != "all":
+            await self._client._terms.check_token(self._client.known_tokens.find(view.token)[0])
         units = (
             view.total if refund == "all" else units_or_zero(refund, await self._token(view.token))
         )

@@ -9,6 +9,7 @@ from outcry.client.markets.words import side_of
 from outcry.client.namespace import Namespace
 from outcry.exchange.types.actions import Lifetime, Side
 from outcry.exchange.types.genesis import margin_token
+from outcry.features.outcomes.client.terms import outcome_sheet
 from outcry.features.outcomes.client.tickets import OutcomeTicket, protected_price
 from outcry.features.outcomes.client.values import answer_of, contracts_of, price_ticks
 from outcry.features.outcomes.types import queries
@@ -48,11 +49,20 @@ class OutcomesViewer(Namespace):
     ) -> Sequence[OutcomeView]:
         """Return markets with numbers below `before`, newest first; by default the unpaid ones."""
         asked = {"state": state, "feed": feed, "before": before, "limit": limit}
-        return (await self._query(queries.OUTCOMES, **asked)).outcomes
+        found = (await self._query(queries.OUTCOMES, **asked)).outcomes
+        return [self._noted(market) for market in found]
 
     async def get(self, outcome: int) -> OutcomeView:
         """Return a market with its feed, its best prices and its result."""
-        return await self._query(queries.OUTCOME, outcome=outcome)
+        market = await self._query(queries.OUTCOME, outcome=outcome)
+        if market.outcome != outcome:
+            raise NodeMisbehaved(self._client.endpoints[0], "another market than was asked for")
+        return self._noted(market)
+
+    def _noted(self, market: OutcomeView) -> OutcomeView:
+        """Remember what the caller is shown, because those are the terms to confirm."""
+        self._client._shown.note(outcome_sheet(market), self._client.endpoints[0])
+        return market
 
     async def book(self, outcome: int) -> OutcomeBookView:
         """Return a market's book in prices of Yes. An ask at 60 is also a bid for No at 40."""

@@ -298,6 +298,7 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
                 )
             nonce = status.time_ms * NS_PER_MS + randbelow(NS_PER_MS)
             steps.save(nonce=nonce, rollup=status.rollup)
+        await client._terms.check_payout_fee(action)
         wire = client._sign_withdrawal(action, status, steps.done.nonce)
         try:
             await client.confirm(await client._send_withdrawal(wire, action))

@@ -151,6 +151,8 @@ class ProvenSession:
         with owner.state.chain:
             if checked is None or len(checked.tokens) < len(state.tokens):
                 await self._client._learn_tokens(one.token for one in state.tokens)
+                for one in state.tokens:  # the wallet keeps their symbols
+                    await self._client._terms.check_token(one.token)
                 checked = await in_thread(self._check, owner, state, known)
                 self.forget()
             yield owner, checked

@@ -13,6 +13,7 @@ from outcry.exchange.types.actions import Action
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.exchange.types.genesis import PPM
 from outcry.exchange.types.registration import ValidatorKeys
+from outcry.features.staking.client.terms import validator_sheet
 from outcry.features.staking.client.viewer import StakingViewer
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
 from outcry.features.staking.types.admission import AdmitValidator, SetAdmission
@@ -73,7 +74,7 @@ class StakingTrader(StakingViewer, TraderNamespace):
         """
         await self.overview()
         units = await self._client.check_stake(amount, joins=False)
-        return await self._client.batch([Delegate(await self._operator(validator), units)])
+        return await self._client.batch([Delegate(await self._confirmed(validator), units)])
 
     async def unbond(self, validator: str | bytes, amount: Amount | None = None) -> Submission:
         """Begin to unbond an amount that is delegated to a validator, by default all of it.
@@ -94,8 +95,15 @@ class StakingTrader(StakingViewer, TraderNamespace):
         await self.overview()
         own = self._client.address
         return SetBallot(
-            [await self._operator(own if one == own_name else one) for one in distinct]
+            [await self._confirmed(own if one == own_name else one) for one in distinct]
         )
+
+    async def _confirmed(self, who: str | bytes) -> bytes:
+        """The operator who gets a stake or a vote. Errors: `TermsUnconfirmed` for a later name."""
+        operator = await self._operator(who)
+        if isinstance(who, str) and len(who) != _ADDRESS_CHARS and operator != self._client.address:
+            await self._client._terms.require(validator_sheet(self._client, who, operator))
+        return operator
 
     async def _operator(self, who: str | bytes) -> bytes:
         """The address of a validator's operator. Only for a name is the node believed."""

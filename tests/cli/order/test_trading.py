@@ -159,6 +159,7 @@ def trade_in_private(trade: Outcry, alice: str, bob: str) -> None:
     words = ["BTC-USD", "sell", "0.2", "29000", "--to", party, "--good-for", "600"]
     (offer,) = trade("offer", "make", *words, "--wallet", alice, "--json")["offers"]
     assert "sell" in trade("offer", "list", "--wallet", bob).out
+    trade("terms", "accept", f"offer:{party}:{offer['offer']}", "--yes", "--wallet", bob)
     trade("offer", "accept", str(offer["offer"]), "0.1", "--wallet", bob)
     (told,) = trade("offer", "trades", "--wallet", bob, "--json")["trades"]
     assert (told["side"], told["size"], told["price"]) == ("buy", "0.1", "29000")

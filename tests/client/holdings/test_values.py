@@ -14,6 +14,7 @@ from outcry.node.risk import prices
 from outcry.node.settlement import claims
 from outcry.node.settlement.observer import Observer
 from outcry.testing import local_node
+from tests.trusting import accept_any
 from tests.waiting import wait_until
 
 USD, DAY_S = 10**6, 86_400
@@ -23,7 +24,9 @@ USD, DAY_S = 10**6, 86_400
 def connect(outcry_node):
     def trader_with(**funds):
         wallet = outcry_node.wallet(**funds)
-        trader = stack.enter_context(Trader.connect(outcry_node.url, wallet))
+        trader = stack.enter_context(
+            Trader.connect(outcry_node.url, wallet, approve_terms=accept_any)
+        )
         trader.confirm(trader.authorize(~Scope(0)))
         return trader
 

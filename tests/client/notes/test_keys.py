@@ -13,6 +13,7 @@ from outcry.privacy.keys import ProvingKeys, kept_at
 from tests.client.notes.pool_network import USD
 from tests.client.notes.shared import _net, _payee, _shared_pool, _viewer, held  # noqa: F401
 from tests.features.funds.local_fund import open_fund
+from tests.trusting import accept_any
 
 KEPT_KEYS = keys.kept_keys
 
@@ -74,7 +75,9 @@ def test_a_ticket_needs_saved_keys_and_a_shielding_saves_them(
     monkeypatch.setattr(keys, "kept_keys", lambda _: None)
     monkeypatch.setattr(keys, "kept_at", lambda _: kept)
     kept.parent.write_text("a file where the folder should be")
-    with Trader.connect(outcry_node.url, outcry_node.wallet(XOM=2_000, USD=2_000)) as trader:
+    with Trader.connect(
+        outcry_node.url, outcry_node.wallet(XOM=2_000, USD=2_000), approve_terms=accept_any
+    ) as trader:
         trader.confirm(trader.authorize(~Scope(0)))
         before = trader.balances()
         with pytest.raises(faults.KeysNotSaved):

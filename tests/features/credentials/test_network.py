@@ -105,6 +105,7 @@ def test_a_credential_opens_a_market_and_a_room_and_leaves_no_personal_data(
     run(f"market open XOM-USD2 --price-step 0.01 --size-step 0.1 --pool-fee 1 {required}")
     run(f"room open adults {required}")
     assert run("credential required").count("18 or more in DE or AT") == 2
+    run("terms accept XOM-USD2 --yes --wallet alice")
     order = "order place XOM-USD2 buy 10 1 --wallet alice"
     assert "18 or more in DE or AT" in run(order, code=1)
     scene.bob.say("#adults", "the owner needs no claim")

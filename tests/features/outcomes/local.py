@@ -16,12 +16,15 @@ from outcry.features.feeds.rules import Feeds
 from outcry.features.feeds.types.actions import AddFeeds, FeedReport
 from tests.features.feeds.world import RAIN
 from tests.features.outcomes.world import move
+from tests.trusting import accept_any
 
 
 @contextmanager
 def trader_of(node, wallet=None):
     """A trader whose key has all scopes, by default a new one with 1,000 dollars."""
-    with Trader.connect(node.url, wallet or node.wallet(USD=1_000)) as trader:
+    with Trader.connect(
+        node.url, wallet or node.wallet(USD=1_000), approve_terms=accept_any
+    ) as trader:
         trader.confirm(trader.authorize(~Scope(0)))
         yield trader
 

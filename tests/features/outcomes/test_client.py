@@ -16,6 +16,7 @@ from outcry.features.outcomes.client.tickets import NoOutcomeOffer
 from outcry.features.outcomes.client.values import answer_of, contracts_of, price_ticks, target_of
 from tests.features.feeds.world import MATCH, RAIN
 from tests.features.outcomes.local import add_feed, operator_wallet, trader_of
+from tests.trusting import accept_any
 
 PAGE = (Path(__file__).parents[3] / "docs/feeds/outcomes.md").read_text()
 NUMBER, CHOICE = (feed_view(None, Feed(1, terms, 0)) for terms in (RAIN, MATCH))
@@ -88,7 +89,7 @@ def test_an_order_is_executed_once_without_a_stream(outcry_node, monkeypatch):
         raise RefusedByNode("E401", "there are no streams", "")
 
     async def buy(wallet):
-        async with aio.Trader.connect(outcry_node.url, wallet) as trader:
+        async with aio.Trader.connect(outcry_node.url, wallet, approve_terms=accept_any) as trader:
             await trader.confirm(await trader.authorize())
             result = await trader.outcomes.execute(await trader.outcomes.order(1, "buy", "yes", 3))
             return result.status, (await trader.outcomes.account()).positions[0].yes

@@ -22,13 +22,18 @@ def alice(outcry_node, outcry):  # noqa: F811
     local.add_feed(outcry_node, title="Rain [/b] {0}", contracts_max=10)
     opened = run("outcome open 1 --above 1,5")
     assert re.search("fee of 1 USD.*bond of 100.*at most 10 .*one half.*market 1 is", opened, re.S)
+    assert "E555" in run("outcome buy 1 no 20 0.40 --yes", code=1)
+    run("terms accept outcome:1 --yes")
     assert "20 left in the book" in run("outcome buy 1 no 20 0.40")
     return run
 
 
 @pytest.fixture
-def bob(outcry_node, outcry):  # noqa: F811
-    return command_for(outcry_node, outcry, outcry_node.wallet(USD=100))
+def bob(outcry_node, outcry, alice):  # noqa: F811, ARG001
+    """A trader who has accepted the terms of market 1."""
+    run = command_for(outcry_node, outcry, outcry_node.wallet(USD=100))
+    run("terms accept outcome:1 --yes")
+    return run
 
 
 def test_a_title_can_neither_add_a_line_nor_steer_the_terminal(capsys):

@@ -7,6 +7,7 @@ from outcry.client import Trader
 from outcry.devnet.live.outcome_markets import PERIOD_MS, renew_outcomes
 from tests.features.outcomes import local
 from tests.features.outcomes.world import buy
+from tests.trusting import accept_any
 
 pytestmark = pytest.mark.long
 
@@ -18,7 +19,7 @@ def test_two_markets_stay_open_and_quoted_across_restarts(outcry_node):
         await trio.to_thread.run_sync(local.send, operator, motion)
 
     async def start():
-        async with Trader.connect(node.url, wallet) as maker:
+        async with Trader.connect(node.url, wallet, approve_terms=accept_any) as maker:
             await maker.confirm(await maker.authorize())
             await renew_outcomes(maker, resolve)
             markets = await maker.outcomes.list(state="open")

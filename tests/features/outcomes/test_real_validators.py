@@ -34,6 +34,7 @@ from tests.features.feeds.source_server import (
 )
 from tests.features.outcomes.local import send
 from tests.features.outcomes.world import buy
+from tests.trusting import accept_any
 from tests.waiting import WAIT_S
 
 pytestmark = pytest.mark.cluster
@@ -86,7 +87,10 @@ def people(stack, cluster):
     wallets = [Wallet.from_hex(trader.evm_secret) for trader in cluster.state.traders]
     wallets += [operator_wallet(cluster, name) for name in NAMES[:4]]
     api, evm = cluster.node("v0").api, cluster.state.evm
-    people = [stack.enter_context(Trader.connect(api, wallet, evm=evm)) for wallet in wallets]
+    people = [
+        stack.enter_context(Trader.connect(api, wallet, evm=evm, approve_terms=accept_any))
+        for wallet in wallets
+    ]
     for trader in people[:2]:
         trader.wait_credited(trader.deposit("USD", "1000"))
     for trader, sent in [(trader, trader.authorize(~Scope(0))) for trader in people]:

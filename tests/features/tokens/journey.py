@@ -70,7 +70,7 @@ def trade_and_withdraw(provider, buyer):
         provider.listings.open_market("LINK-USD", price_step="0.001", size_step="0.01")
     )
     for trader in (provider, buyer):
-        trader.markets()
+        trader.accept_terms("LINK-USD")
     wait_until(lambda: not provider.book("LINK-USD").reopens_ms)
     plan = provider.liquidity.plan(
         "LINK-USD", "0.9", "1.1", {"LINK": "100", "USD": "100"}, price="1"

@@ -156,7 +156,7 @@ def test_a_listed_perpetual_market_gets_prices_and_trades(scene):
     scene.run("vote perpetual sol --price-step 0.001 --size-step 0.1 --wallet operator")
     scene.node.advance(5)
     for trader, order in ((scene.alice, scene.alice.sell), (scene.bob, scene.bob.buy)):
-        trader.markets()
+        trader.accept_terms("SOL-PERP")
         trader.confirm(trader.perpetuals.add_margin("USD", "100"))
         trader.confirm(order("SOL-PERP", "1", "100"))
     assert "SOL-PERP" in scene.run("position list --wallet bob")

@@ -18,6 +18,7 @@ from tests.page.day.episodes import BTC, ETH, MARKETS, REPEATABLE, SPOT, end_of_
 from tests.page.day.expected import FORCED, Expected
 from tests.page.wallet import BrowserWallet, connect, install
 from tests.sizes import sized
+from tests.trusting import accept_any
 
 NOTICES_MAX = 3
 LOOK_MS = 200
@@ -163,7 +164,7 @@ def test_the_page_shows_what_the_api_says_live_and_reloaded(seed, node, cluster,
         traders = []
         for holder in (Wallet.from_hex(wallet.secret), Wallet.create(), Wallet.create()):
             node.deposit(holder.address, USD=100_000, XOM=100_000)
-            trader = stack.enter_context(Trader.connect(node.url, holder))
+            trader = stack.enter_context(Trader.connect(node.url, holder, approve_terms=accept_any))
             trader.confirm(trader.authorize())
             trader.confirm(trader.perpetuals.add_margin("USD", 50_000))
             traders.append(trader)

@@ -26,6 +26,7 @@ from outcry.routing.venues import outcry as venue_module
 from outcry.routing.venues.outcry import OutcryVenue, with_room
 from outcry.routing.venues.uniswap_v2 import ProductPool
 from outcry.testing import local_node
+from tests.trusting import accept_any
 
 ONE, DOLLAR, LOT, GAS_MAX = 10**18, 10**6, 10**16, 4_000_000
 
@@ -99,7 +100,7 @@ def start(node, tmp_path):
 
     @asynccontextmanager
     async def start():
-        async with Trader.connect(node.url, wallet) as trader:
+        async with Trader.connect(node.url, wallet, approve_terms=accept_any) as trader:
             if not next(runs):
                 await trader.confirm(await trader.authorize())
             yield Program(trader, tmp_path)

@@ -13,6 +13,7 @@ from outcry.testing import local_node
 from tests.cli.conftest import outcry  # noqa: F401
 from tests.client.notes.pool_network import Forger
 from tests.features.funds.local_fund import open_fund
+from tests.trusting import accept_any
 
 
 @pytest.fixture(scope="module")
@@ -33,7 +34,9 @@ def skip_minute(node):
 def alice(node, monkeypatch, tmp_path):
     monkeypatch.setattr(cache, "cache_folder", lambda: tmp_path / "cache")
     monkeypatch.setattr(keys, "kept_keys", lambda _: Forger())
-    with Trader.connect(node.url, node.wallet(XOM=2_000, USD=2_000)) as trader:
+    with Trader.connect(
+        node.url, node.wallet(XOM=2_000, USD=2_000), approve_terms=accept_any
+    ) as trader:
         trader.confirm(trader.authorize())
         yield trader
 

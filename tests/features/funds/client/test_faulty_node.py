@@ -12,6 +12,7 @@ from outcry.storage import Index
 from outcry.storage.faults import QueriesBusy
 from tests.features.funds.client.test_shares import SIZE, interrupt, shares_of
 from tests.features.funds.local_fund import FUND
+from tests.trusting import accept_any
 
 
 @pytest.mark.long
@@ -47,7 +48,9 @@ def test_a_ticket_that_is_filled_during_the_next_preview_is_not_taken_again(
 ):
     late = interrupt(lambda: alice.funds.join(FUND, SIZE, 10), Trader, "batch", after=False)
     for _ in range(9):
-        with BlockingTrader.connect(node.url, node.wallet(XOM=200, USD=200)) as other:
+        with BlockingTrader.connect(
+            node.url, node.wallet(XOM=200, USD=200), approve_terms=accept_any
+        ) as other:
             other.confirm(other.authorize())
             other.confirm(other.batch([replace(late[0], address=bytes(32))]))
 

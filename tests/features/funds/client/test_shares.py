@@ -23,6 +23,7 @@ from outcry.features.notes.lib.records import GIVEN_UP
 from outcry.features.notes.lib.texts import FUND_TRADE
 from outcry.features.notes.service.faults import ProofRefused
 from tests.features.funds.local_fund import FUND, resolve
+from tests.trusting import accept_any
 from tests.wallet_records import damaged, full_disk
 
 SIZE = 10**9  # 100 of each token
@@ -198,12 +199,16 @@ def test_a_fund_above_the_price_takes_and_pays_only_its_base_token(node, notes):
 def test_a_ticket_is_taken_once_filled_proved_and_exported(node, run, alice):
     assert "choose 10, 50 or 100" in run("fund buy 192 250 USD --level 7", 1)
     assert "E105" in run("fund buy 192 25000 USD --level 10", 1)
+    assert "E555" in run("fund buy 192 250 USD --level 50 --yes", 1)
+    run("terms accept fund:192 --yes")
     assert "ticket 1 waits" in run("fund buy 192 250 USD --level 50 --yes")
     assert "waiting" in run("fund tickets")
     run("fund cancel 1")
     interrupt(lambda: alice.funds.join(FUND, SIZE, 10), Trader, "batch", after=True)
     for _ in range(9):
-        with BlockingTrader.connect(node.url, node.wallet(XOM=200, USD=200)) as other:
+        with BlockingTrader.connect(
+            node.url, node.wallet(XOM=200, USD=200), approve_terms=accept_any
+        ) as other:
             other.confirm(other.authorize())
             other.funds.join(FUND, SIZE, 10)
     node.advance(3)
@@ -225,7 +230,9 @@ def test_less_than_the_least_purchase_is_refused_before_its_preview(run):
 @pytest.mark.long
 def test_an_unusable_record_stops_a_trade_or_ticket(node, alice, notes, skip_minute, tmp_path):
     def restarted(trade):
-        with BlockingTrader.connect(node.url, Wallet.load(tmp_path / "key", "secret")) as trader:
+        with BlockingTrader.connect(
+            node.url, Wallet.load(tmp_path / "key", "secret"), approve_terms=accept_any
+        ) as trader:
             return trade(trader, trader.notes.wallet(trader.wallet, progress=skip_minute))
 
     alice.wallet.save(tmp_path / "key", "secret", light=True)

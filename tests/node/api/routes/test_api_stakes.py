@@ -9,13 +9,14 @@ from outcry.exchange.types.genesis import PPM
 from outcry.features.staking.service import directory
 from outcry.node.keys import create_keys
 from outcry.testing import local_node
+from tests.trusting import accept_any
 
 EPOCH_S = 86_400  # of a local node
 XOM = 10**8
 
 
 def staker(node, work):
-    with Trader.connect(node.url, node.wallet(XOM=5_000)) as trader:
+    with Trader.connect(node.url, node.wallet(XOM=5_000), approve_terms=accept_any) as trader:
         trader.confirm(trader.validators.authorize_staking())
         trader.confirm(work(trader))
         return trader.wallet
