@@ -159,6 +159,10 @@ class Wallet:
             self._stores[name] = wallet_store(self._file, name)
         return self._stores[name]
 
+    def share_networks(self, wallet: Path | str) -> None:
+        """Use the pinned network and the confirmed terms of the wallet in another file."""
+        self._stores["networks"] = wallet_store(wallet, "networks")
+
     @property
     def path(self) -> Path | None:
         """The keystore file that the wallet was loaded from or last saved to, if any."""

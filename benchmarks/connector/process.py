@@ -37,6 +37,8 @@ async def prepare(owner: Trader, wallet: Path) -> Credentials:
     """Authorize the connector's key. The wallet's file itself need not exist."""
     profile = Profile(wallet_store(wallet, "connector"), owner.network, "0", lambda _: PASSPHRASE)
     await profile.authorize(owner, AUTHORIZED_S)
+    await owner.is_development()  # the wallet notes that, so market orders need no price range
+    owner.wallet.store("networks").copy_to(wallet_store(wallet, "networks"))
     return profile.credentials()
 
 

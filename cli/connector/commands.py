@@ -6,6 +6,7 @@ import sys
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
 from enum import StrEnum
+from functools import partial
 from typing import TYPE_CHECKING, Annotated
 
 import typer
@@ -18,6 +19,8 @@ from outcry.cli.options import (
     days_in,
     endpoints,
     is_number,
+    known_chain,
+    known_network,
     passphrase,
     span,
 )
@@ -33,6 +36,7 @@ if TYPE_CHECKING:
     from outcry.connector.keys import Profile, StoredKey
 
 PORT_DEFAULT = 9_100
+_VALID_S_DEFAULT = DAYS_DEFAULT * SECONDS_PER_DAY
 
 app = App(help="Serve Binance's API on this machine, so that existing bots trade on Outcry.")
 
@@ -150,7 +154,11 @@ def authorize(
         raise typer.BadParameter(
             "only the owner can authorize keys; give the number of a subaccount"
         )
-    key = _authorize(options, days)
+
+    async def work(owner: "Trader") -> "StoredKey":
+        return await _profile(options, owner.network).authorize(owner, days * SECONDS_PER_DAY)
+
+    key = as_trader(options, work)
     public, account = "0x" + key.wallet().trading.public.hex(), checksum_address(key.account)
     if options.as_json:
         print_json({"key": public, "account": account})
@@ -166,7 +174,7 @@ def _prepare(
     A missing key is authorized now, unless the `port` on which the caller will listen is taken.
     """
     from outcry.cli.running import run
-    from outcry.client import Trader
+    from outcry.client import NetworkMismatch, Trader
     from outcry.connector.service import JOIN_S, check_port
 
     async def identify(viewer: "Viewer") -> tuple[bytes, bytes]:
@@ -181,27 +189,29 @@ def _prepare(
         if (key := profile.key()) is None:
             if port:
                 run(lambda: check_port(port))
-            key = _authorize(options, DAYS_DEFAULT)
+            key = as_trader(options, partial(profile.authorize, valid_s=_VALID_S_DEFAULT))
             say(f"authorized a key that can trade for {DAYS_DEFAULT:g} days, but never withdraw")
         wallet, account = key.wallet(), key.account
+        wallet.share_networks(options.wallet)
     profile.credentials()  # any question for a passphrase comes before the connection
 
     @asynccontextmanager
     async def connect() -> "AsyncIterator[Trader]":
         nodes = endpoints(options.node)
         async with Trader.connect(
-            nodes, wallet, network=network, on_unsafe=_warn, join=True, join_s=JOIN_S
+            nodes,
+            wallet,
+            network=known_network(),  # a node's word must pin nothing in the shared records
+            evm_if_needed=known_chain(),
+            on_unsafe=_warn,
+            join=True,
+            join_s=JOIN_S,
         ) as trader:
+            if trader.network != network:
+                raise NetworkMismatch(trader.endpoints[0], trader.network, network)
             yield trader.acting_for(account)
 
     return profile, connect()
-
-
-def _authorize(options: TraderOptions, days: float) -> "StoredKey":
-    async def work(owner: "Trader") -> "StoredKey":
-        return await _profile(options, owner.network).authorize(owner, days * SECONDS_PER_DAY)
-
-    return as_trader(options, work)
 
 
 def _profile(options: TraderOptions, network: bytes, address: bytes = b"") -> "Profile":

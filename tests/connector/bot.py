@@ -83,12 +83,18 @@ def http_client():
 
 
 @asynccontextmanager
-async def running(node_url, profile, **options):
-    """Start a connector, and yield a bot that uses it."""
+async def running(node_url, profile, *, knows_network=True, **options):
+    """Start a connector, and yield a bot that uses it.
+
+    If it `knows_network`, it shares the records of the wallet, which say that this is a devnet.
+    """
     key, warnings = profile.key(), []
+    wallet = key.wallet()
+    if knows_network:
+        wallet.share_networks(profile.store.path().with_suffix(""))
     async with (
         Trader.connect(
-            node_url, key.wallet(), join=True, join_s=JOIN_S, approve_terms=accept_any
+            node_url, wallet, join=True, join_s=JOIN_S, approve_terms=accept_any
         ) as trader,
         open_connector(trader.acting_for(key.account), profile, warnings.append, **options) as it,
         http_client() as http,

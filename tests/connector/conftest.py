@@ -3,6 +3,7 @@ from contextlib import asynccontextmanager
 import pytest
 
 from outcry.client import Trader
+from outcry.client.store import wallet_store
 from outcry.client.wallet import AUTHORIZED_S
 from outcry.connector.account import sender
 from outcry.primitives import keystore
@@ -40,6 +41,7 @@ async def profile(owner, tmp_path, monkeypatch):
     """The records of a connector whose key is authorized."""
     monkeypatch.setattr(sender, "ANSWER_S_MAX", WAIT_S)
     monkeypatch.setattr(keystore, "SCRYPT_ROUNDS", 2)
+    owner.wallet.store("networks").copy_to(wallet_store(tmp_path / "wallet.json", "networks"))
     found = profile_in(tmp_path, owner.network)
     await found.authorize(owner, AUTHORIZED_S)
     return found
