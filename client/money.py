@@ -221,6 +221,7 @@ class Money(Withdrawing):
         units, offered = amounts.units(amount, parameters), parameters.payout_fee_units or 0
         if fee is not None:
             offered = amounts.units(fee, parameters) if str(fee) != "0" else 0
+            self._terms.own_fees[number] = offered
         elif 2 * offered > units:
             offered = 0  # no fee may be more than half
         receiver = recipient or self.wallet.account

@@ -321,8 +321,8 @@ class Viewer(Listener, AccountOrderQueries, ViewerFeatures):
         """Return the terms that the node tells for a subject, or None if the genesis has them.
 
         A subject is the symbol of a market or token, or "outcome:7", "fund:192", "validator:NAME",
-        "offer:ACCOUNT:5" or "payout-fee:LINK". The sheet prints in plain figures, and has a
-        `fingerprint` for `accept_terms`.
+        "offer:ACCOUNT:5", "purchase:12" or "payout-fee:LINK". The sheet prints in plain figures,
+        and has a `fingerprint` for `accept_terms`.
         """
         from outcry.client.terms.sheets import read_sheet
 

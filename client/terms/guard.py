@@ -47,6 +47,7 @@ class TermsGuard:
 
     def __init__(self, viewer: Viewer, wallet: Wallet, pin: NetworkPin) -> None:
         self.approve: TermsApproval | None = None
+        self.own_fees: dict[int, int] = {}  # by token, the last payout fee that the trader gave
         self.records = TermRecords(wallet, viewer.network)
         self._viewer = viewer
         self._account = wallet.account
@@ -85,7 +86,7 @@ class TermsGuard:
     async def check_payout_fee(self, action: Withdraw) -> None:
         """Confirm a withdrawal's fee if it is the one that the node has named, and can earn."""
         tokens = self._viewer.known_tokens
-        if action.fee and action.token in tokens.later:
+        if action.token in tokens.later and action.fee not in (0, self.own_fees.get(action.token)):
             told = tokens[action.token].payout_fee_units or 0
             if action.fee == min(told, action.units - action.fee):
                 await self.require(sheets.payout_fee_sheet(tokens, action.token))
@@ -141,7 +142,7 @@ class TermsGuard:
         if await two_nodes_agree(self._viewer, sheet):
             self._keep(sheet)
         elif self.records.is_expected(sheet.alone) and await self._pin.is_development():
-            self.records.put(sheet.alone)  # with real money, its opener confirms the number too
+            self._keep(sheet.alone)  # with real money, its opener confirms the number too
         return self.is_stored(sheet)
 
     def is_stored(self, sheet: TermSheet) -> bool:
@@ -154,7 +155,8 @@ class TermsGuard:
         """Store a sheet on the trader's word, unless the wallet or the chain contradicts it."""
         if not self.is_stored(sheet):
             await self._compare_with_chain(sheet)
-        self._keep(sheet)
+        for one in sheet.flattened():
+            self.records.put(one)
 
     def forget(self, subject: str) -> bool:
         """Delete the stored terms of a subject; whether there were any."""
@@ -217,5 +219,6 @@ class TermsGuard:
             self._keep(sheet.alone)
 
     def _keep(self, sheet: TermSheet) -> None:
-        for one in [one for one in sheet.flattened() if not self.records.has(one)]:
-            self.records.put(one)
+        for one in sheet.flattened():
+            if not self.records.has(one):
+                self.records.note(one)

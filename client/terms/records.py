@@ -3,6 +3,7 @@
 Each sheet is kept under its subject and under its number, so a node can change neither alone.
 """
 
+from dataclasses import replace
 from hashlib import blake2b
 
 from outcry.client.store import RecordStore
@@ -45,6 +46,11 @@ class TermRecords:
         for name in _names(sheet):
             self._store.put(self._key(name), sheet)
 
+    def note(self, sheet: TermSheet) -> None:
+        """Store a sheet, or else warn and keep it for as long as the program runs."""
+        for name in _names(sheet):
+            self._lenient.put(self._key(name), sheet)
+
     def remove(self, subject: str) -> bool:
         """Delete the sheet of a subject; whether there was one."""
         sheet = self.get(subject)
@@ -54,7 +60,7 @@ class TermRecords:
 
     def expect(self, sheet: TermSheet) -> None:
         """Note the sheet of a market that the wallet is about to open."""
-        self._store.put(self._key(f"opened {sheet.subject}"), sheet)
+        self._lenient.put(self._key(f"opened {sheet.subject}"), sheet)
 
     def is_expected(self, sheet: TermSheet) -> bool:
         """Whether `expect` has noted this sheet."""
@@ -63,6 +69,10 @@ class TermRecords:
     @property
     def _store(self) -> RecordStore:
         return self._wallet.store("networks")  # it changes when the wallet is saved
+
+    @property
+    def _lenient(self) -> RecordStore:
+        return replace(self._store, allow_unrecorded=True)
 
     def _key(self, name: str) -> str:
         """A node chooses the names, so they are not fit for files."""

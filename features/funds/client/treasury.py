@@ -130,9 +130,10 @@ async def _market_of(viewer: Viewer, held: TreasuryView) -> tuple[int, Market, i
     """The first market of the treasury's tokens: its number, itself, its bid and its ask."""
     if held.address is None:
         raise NoRebalancing("operators have appointed no treasury")
+    founded = range(len(viewer.genesis.exchange.markets))  # a later one's terms are a node's word
     for pool in await viewer.liquidity.pools():
         number, market = viewer._known.find(pool.market)
         is_pair = (market.base, market.quote) == (held.stake_token, held.dollar_token)
-        if is_pair and pool.bid and pool.ask and not pool.halted:
+        if is_pair and number in founded and pool.bid and pool.ask and not pool.halted:
             return number, market, pool.bid, pool.ask
-    raise NoRebalancing("no open market has a bid and an ask for the stake token in dollars")
+    raise NoRebalancing("no market of the genesis has a bid and an ask for the stake token")

@@ -13,6 +13,7 @@ from outcry.features.leases.types import LEASE_BYTES_MAX
 from outcry.features.marketplace.client.drafts import units_or_zero
 from outcry.features.marketplace.client.saving import file_parts, save_bundle
 from outcry.features.marketplace.client.sending import ShopSender
+from outcry.features.marketplace.client.terms import purchase_sheet
 from outcry.features.marketplace.lib import bundles, sealing
 from outcry.features.marketplace.lib.faults import DraftInvalid
 from outcry.features.marketplace.types import actions
@@ -112,9 +113,11 @@ class StepMethods(ShopSender):
 
         As in `split` and `rule`, `refund` is the total including earlier refunds, or "all".
         """
-        return await self._step(
-            actions.RefundPurchase(purchase, await self._units(purchase, refund))
-        )
+        if refund == "all":  # the exchange refuses more than was paid
+            units = (await self.purchase(purchase)).total
+        else:
+            units = await self._units(purchase, refund)
+        return await self._step(actions.RefundPurchase(purchase, units))
 
     async def split(self, purchase: int, refund: Amount | None) -> Submission:
         """Offer to settle a purchase with the given refund, or pass None to retract your offer.
@@ -145,14 +148,14 @@ class StepMethods(ShopSender):
 
     async def _units(self, purchase: int, refund: Amount) -> int:
         view = await self.purchase(purchase)
-        if refund != "all":
-            await self._client._terms.check_token(self._client.known_tokens.find(view.token)[0])
         units = (
             view.total if refund == "all" else units_or_zero(refund, await self._token(view.token))
         )
         if units > view.total:
             most = self.money_text(view.total, view.token)
             raise StepRefused(f"that is more than was paid; give at most {most}")
+        if units:
+            await self._client._terms.require(purchase_sheet(self._client, purchase, view))
         return units
 
     async def _delivery_cid(self, purchase: int) -> str:

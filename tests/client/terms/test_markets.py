@@ -7,6 +7,7 @@ import pytest
 import typer
 
 from outcry.client import TermsContradicted, TermsUnconfirmed, Wallet
+from outcry.client.faults import RecordUnusable
 from outcry.client.synchronous import Trader
 from outcry.client.terms.references import references
 from outcry.exchange.types.actions import Bracket, Lifetime, Place, PlaceUntil, SelfTrade, Side
@@ -100,6 +101,15 @@ def test_stored_terms_outlast_the_program_and_refuse_a_liar(node, liar, wallet, 
             with pytest.raises(TermsContradicted):
                 trader.accept_terms(market)
     assert not liar.captured
+
+
+def test_a_wallet_that_cannot_store_terms_still_trades(connect, wallet, tmp_path):
+    wallet.save(tmp_path / "wallet.json", "secret", light=True)
+    trader = connect(approve_terms=bool)
+    (tmp_path / "wallet.json.networks" / trader.network.hex() / "terms").symlink_to("nowhere/else")
+    with pytest.raises(RecordUnusable):
+        trader.accept_terms(MARKET)
+    assert trader.buy(MARKET, 1, "0.01").receipt
 
 
 def test_a_cancellation_is_refused_only_under_a_false_number(connect, liar, opener):

@@ -1,10 +1,11 @@
-"""Offers, outcome markets and validators, whose numbers or names say nothing about their terms."""
+"""Offers, outcomes, validators and purchases, whose numbers or names do not show their terms."""
 
 import pytest
 
 from outcry.client import NodeMisbehaved, TermsContradicted, TermsUnconfirmed, UnknownSymbol
 from outcry.node.keys import create_keys
 from tests.client.terms.conftest import altering
+from tests.features.marketplace.shoppers import buy, sell
 from tests.features.outcomes.local import add_feed
 
 THIEF = "0x" + "07" * 20
@@ -76,6 +77,19 @@ def test_a_stake_goes_to_no_operator_that_one_node_names(connect, liar, opener):
     liar.script = altering("/v0", lambda found: found.update(operator=THIEF))
     with pytest.raises(TermsUnconfirmed):
         trader.validators.delegate("v0", 100)
+
+
+def test_no_refund_is_counted_in_a_token_that_one_node_names(connect, liar, opener):
+    seller = connect()
+    number = buy(opener, sell(seller))
+    liar.script = altering(f"/purchases/{number}", lambda found: found.update(token="XOM"))
+    liar.captured = {}
+    with pytest.raises(TermsContradicted):
+        connect([liar.url, liar.node.url]).marketplace.refund(number, "0.2")
+    with pytest.raises(TermsUnconfirmed):
+        seller.marketplace.split(number, "0.2")
+    assert not liar.captured
+    seller.confirm(seller.marketplace.refund(number))
 
 
 @pytest.mark.parametrize("subject", ["", "SOL", "outcome:x", "fund:-1", "room:1", "payout-fee:"])

@@ -90,6 +90,7 @@ def test_a_withdrawal_offers_no_fee_that_one_node_tells(connect, liar):
     with pytest.raises(TermsUnconfirmed, match="a fee of your own"):
         connect().withdraw("LINK", 4)
     assert connect().withdraw("LINK", 4, fee="0.01").receipt
+    assert connect().withdraw("LINK", 4, fee=2).receipt
 
 
 def test_withdrawing_everything_needs_no_confirmation_and_pays_no_liar(connect, liar):

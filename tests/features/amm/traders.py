@@ -5,6 +5,7 @@ from contextlib import ExitStack
 import pytest
 
 from outcry.client.synchronous import Trader
+from tests.trusting import accept_any
 
 MARKET = "XOM-USD"
 XOM, USD = 10**8, 10**6
@@ -16,7 +17,9 @@ def _connect(outcry_node):
 
         def connect(**funds):
             wallet = outcry_node.wallet(**(funds or {"XOM": 10**6, "USD": 10**6}))
-            trader = stack.enter_context(Trader.connect(outcry_node.url, wallet))
+            trader = stack.enter_context(
+                Trader.connect(outcry_node.url, wallet, approve_terms=accept_any)
+            )
             trader.confirm(trader.authorize())
             return trader
 

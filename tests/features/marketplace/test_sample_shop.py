@@ -9,12 +9,15 @@ from outcry.client import RefusedByNode, Trader
 from outcry.devnet.live.shop.bots import open_shop, take_turns
 from outcry.devnet.live.shop.samples import SAMPLES, WALLPAPER
 from outcry.features.marketplace.types.discussions import discussion_room
+from tests.trusting import accept_any
 
 pytestmark = pytest.mark.outcry(realtime=True)
 
 
 async def connected(stack, node, **funds):
-    trader = await stack.enter_async_context(Trader.connect(node.url, node.wallet(**funds)))
+    trader = await stack.enter_async_context(
+        Trader.connect(node.url, node.wallet(**funds), approve_terms=accept_any)
+    )
     await trader.confirm(await trader.authorize())
     return trader
 

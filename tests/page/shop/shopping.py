@@ -14,6 +14,7 @@ from outcry.features.marketplace.client.drafts import DraftVariant, ListingDraft
 from tests.page.browser import serious_faults
 from tests.page.test_pages import fits
 from tests.page.trading import press
+from tests.trusting import accept_any
 
 ADDRESS = "Erika Mustermann\nHeidestraße 17\n51147 Köln"
 
@@ -21,7 +22,9 @@ ADDRESS = "Erika Mustermann\nHeidestraße 17\n51147 Köln"
 @contextmanager
 def program(cluster, wallet):
     """A trader of the SDK that can sell and buy for a browser's wallet, on the last node."""
-    with Trader.connect(cluster.state.nodes[-1].api, Wallet.from_hex(wallet.secret)) as trader:
+    with Trader.connect(
+        cluster.state.nodes[-1].api, Wallet.from_hex(wallet.secret), approve_terms=accept_any
+    ) as trader:
         trader.confirm(trader.authorize(Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW | Scope.CHAT))
         yield trader
 

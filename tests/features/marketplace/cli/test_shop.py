@@ -127,6 +127,8 @@ def test_a_dispute_shows_in_balances_and_in_the_tax_export(run, seller, buyer, c
     assert "25 USD are in escrow" in run(buyer, "wallet balance", group=())
     take(seller, "ship", 1)
     assert "another one is drawn" in run(buyer, "dispute 1")
+    for party in arbiter, buyer:
+        run(party, "accept purchase:1 --yes", group=("terms",))
     assert "a deposit of 1.25 USD" in run(arbiter, "rule 1 12.5")
     assert "confirm 1 # gives up" in run(buyer, "status 1")
     assert "drawing" in run(seller, "appeal 1")
