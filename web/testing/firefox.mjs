@@ -2,18 +2,17 @@
 //
 //   node firefox.mjs PROGRAM PAGE
 
-import { visit } from "./visit.mjs";
+import { click, visit } from "./visit.mjs";
 
 const [program, url] = process.argv.slice(2);
 const viewport = { width: 1440, height: 900 };
 
 await visit({ name: "firefox", program, viewport, url }, async (page) => {
-  const click = (selector) => page.locator(selector).click();
   const see = (selector) => page.waitForSelector(selector, { visible: true });
   await see("td ::-p-text(Filled)");
   await see("canvas");
 
-  await click("[role=tab] ::-p-text(Direct)"); // needs WebAssembly and IndexedDB
+  await click(page, "[role=tab] ::-p-text(Direct)"); // needs WebAssembly and IndexedDB
   await see("button::-p-text(New group)");
 
   await page.evaluate(() => {
@@ -23,8 +22,8 @@ await visit({ name: "firefox", program, viewport, url }, async (page) => {
       document.body.classList.add("has-notified");
     };
   });
-  await click("header button[title^=Notifications]");
-  await click("button::-p-text(Turn on notifications)");
-  await click("button::-p-text(Send a test notification)");
+  await click(page, "header button[title^=Notifications]");
+  await click(page, "button::-p-text(Turn on notifications)");
+  await click(page, "button::-p-text(Send a test notification)");
   await see(".has-notified");
 });

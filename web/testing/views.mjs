@@ -4,7 +4,7 @@
 //   node views.mjs SETTINGS
 
 import { mkdirSync, readFileSync } from "node:fs";
-import { visit } from "./visit.mjs";
+import { click, visit } from "./visit.mjs";
 
 const SECTIONS_MAX = 6;
 const ACCOUNT = "header .who";
@@ -80,10 +80,10 @@ async function openNextTab(page, view, opened) {
 }
 
 async function checkDialog(page, name, clicks) {
-  for (const selector of clicks) await page.locator(selector).click();
+  for (const selector of clicks) await click(page, selector);
   await page.waitForSelector("dialog");
   await check(page, `dialog-${name}`);
-  await page.locator(".dialog-head button").click();
+  await click(page, ".dialog-head button");
   await page.waitForSelector("dialog", { hidden: true });
 }
 

@@ -16,6 +16,12 @@ const BROWSERS = {
   },
 };
 
+/** The mouse comes from afar, or the page could take this for the second half of a double click. */
+export async function click(page, selector) {
+  await page.mouse.move(0, 0);
+  await page.locator(selector).click();
+}
+
 /** Open the page, get play money, buy with it, and then call `work` with the page. */
 export async function visit({ name, program, viewport, url }, work) {
   const options = { executablePath: program, defaultViewport: viewport, timeout: WAIT_MS };
@@ -31,10 +37,10 @@ export async function visit({ name, program, viewport, url }, work) {
       });
     });
     await page.goto(url);
-    await page.locator("header button::-p-text(Connect)").click();
-    await page.locator("dialog button::-p-text(Built-in wallet)").click();
+    await click(page, "header button::-p-text(Connect)");
+    await click(page, "dialog button::-p-text(Built-in wallet)");
     await page.waitForSelector("header dialog", { hidden: true });
-    await page.locator("button::-p-text(Buy XOM)").click();
+    await click(page, "button::-p-text(Buy XOM)");
     await work(page);
     assert.deepEqual(mistakes, []);
   } finally {

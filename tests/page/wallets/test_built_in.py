@@ -40,7 +40,7 @@ def _offer(cluster):
 def test_three_clicks_make_a_trade_and_the_wallet_withdraws_after_a_reload(visit):
     page = visit(screen=PHONE)
     choose_built_in(page)
-    press(Form(page).element, "Buy XOM")
+    Form(page).element.get_by_role("button", name="Buy XOM").click()
     expect(page.get_by_role("region", name="Notices")).to_contain_text("Bought 20")
     page.reload()
     dialog = open_account(page)
@@ -70,7 +70,7 @@ def test_the_wallet_goes_on_after_its_faucet_has_failed(visit):
     expect(dialog.get_by_role("alert")).to_contain_text("The faucet has not answered")
     assert serious_faults(page) == []
     press(dialog, "Try again")
-    expect(Form(page).send).to_have_text("Buy XOM")
+    expect(Form(page).send).to_contain_text("Buy XOM")
 
 
 def test_no_directory_brings_the_wallet_to_another_chain(cluster, visit, tmp_path, monkeypatch):

@@ -3,7 +3,7 @@
 import { signal } from "@preact/signals";
 import { address } from "../account/session.ts";
 import { t } from "../app/texts.ts";
-import { MarginDialog } from "../orders/margin/MarginDialog.tsx";
+import { MarginDialog } from "../orders/margin/dialogs.ts";
 import { margins } from "../orders/margin/margins.ts";
 import { Dialog } from "../ui/Dialog.tsx";
 import { lazy } from "../ui/lazy.tsx";

@@ -14,7 +14,6 @@ import { Problem, useAttempt } from "../account/attempt.tsx";
 import { askToConnect, askToDeposit, trader } from "../account/session.ts";
 import { api } from "../app/connection.ts";
 import { oneOf, remembered } from "../app/remembered.ts";
-import { ignoreHeldEnter } from "../orders/form/shortcuts.ts";
 import { spendableUnits } from "../orders/margin/backing.ts";
 import { moneyNeeded } from "../orders/wording.ts";
 import { PriceCheck, useReferencePrices } from "../prices/PriceCheck.tsx";
@@ -86,7 +85,7 @@ export function PoolForm({ verb, submission, isStale, hasSlippage = true, childr
     await run(submission.work);
   };
   return (
-    <form class="stack pool-form" onSubmit={submit} onKeyDown={ignoreHeldEnter}>
+    <form class="stack pool-form" onSubmit={submit}>
       {children}
       {hasSlippage && <Slippage />}
       <PriceCheck of={compareSwap(prices, legs)} />

@@ -5,7 +5,6 @@ import type { ComponentChildren } from "preact";
 import { t } from "../app/texts.ts";
 import { Dialog } from "../ui/Dialog.tsx";
 import { Written } from "../ui/Written.tsx";
-import { ignoreHeldEnter } from "./form/shortcuts.ts";
 import { failureText } from "./wording.ts";
 
 interface Props {
@@ -35,7 +34,7 @@ export function Errand({ title, verb, work, onClose, children }: Props) {
   };
   return (
     <Dialog title={title} onClose={onClose}>
-      <form class="stack errand" onSubmit={submit} onKeyDown={ignoreHeldEnter}>
+      <form class="stack errand" onSubmit={submit}>
         {children}
         <p class="problem" role="alert">
           <Written text={problem.value} />

@@ -22,7 +22,7 @@ import { freeUnits, idleUnits, spendableUnits, usesWholeBalance } from "./margin
 import { PPM, type Stake } from "./margin/leverage.ts";
 import { crossMargin, isolatedMargin } from "./margin/margins.ts";
 import { opposite } from "./order.ts";
-import { inForce, judge } from "./ticket.ts";
+import { conflictIn, inForce, type Judgement, judge } from "./ticket.ts";
 
 const LEVERAGE_DEFAULT = 20; // of an account that has chosen none, if the market allows it
 
@@ -54,14 +54,9 @@ export const usedMargin = computed(() =>
   isIsolated.value ? isolatedMargin(market.value.symbol) : crossMargin.value,
 );
 
-export const form = computed(() => {
-  const isPerpetual = market.value.kind === "perpetual";
-  return inForce(draft.value, {
-    isPerpetual,
-    isIsolated: isIsolated.value,
-    hasExits: hasExits.value,
-  });
-});
+export const form = computed(() =>
+  inForce(draft.value, { isPerpetual: market.value.kind === "perpetual" }),
+);
 
 export const stake = computed(() => {
   const shown = market.value;
@@ -84,7 +79,11 @@ export const setting = computed((): Setting => {
   };
 });
 
-export const judgement = computed(() => judge(form.value, setting.value));
+export const judgement = computed((): Judgement => {
+  const can = { isIsolated: isIsolated.value, hasExits: hasExits.value };
+  const obstacle = conflictIn(form.value, can);
+  return obstacle ? { obstacle } : judge(form.value, setting.value);
+});
 
 export function stakeIn({ symbol, view }: PerpetualMarket, margin: MarginView | undefined): Stake {
   const unchosen = Math.min(LEVERAGE_DEFAULT, view.leverage_max);

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { Grid, type MarginView } from "@outcry/protocol";
 import { leverageCosts, type Setting } from "./costs.ts";
 import { liquidationAfter, type Stake } from "./margin/leverage.ts";
-import { type Draft, EMPTY, inForce, judge, partOfMost, sizeFor } from "./ticket.ts";
+import { conflictIn, type Draft, EMPTY, inForce, judge, partOfMost, sizeFor } from "./ticket.ts";
 
 const USD = 1_000_000n;
 const XOM = 100_000_000n;
@@ -42,7 +42,7 @@ function perpetual(stake: Partial<Stake> = {}): Setting {
 }
 
 function drafted(some: Partial<Draft>, setting: Setting): Draft {
-  const can = { isPerpetual: setting.stake !== null, isIsolated: false, hasExits: true };
+  const can = { isPerpetual: setting.stake !== null };
   return inForce({ ...EMPTY, hasMore: true, ...some }, can);
 }
 
@@ -84,10 +84,21 @@ test("a number that is off the grid, zero or nonsense makes no order", () => {
   assert.equal(judged({ price: "1", size: "1", stopLoss: "x" }).unread, "stopLoss");
 });
 
-test("options count only while they are shown", () => {
+test("options count also while they are folded away", () => {
   const more = { price: "0.9", size: "1", trigger: "0.95", lifetime: "ioc" } as const;
   assert.equal(judged(more).ticket?.kind, "stop");
-  assert.equal(judged({ ...more, hasMore: false }).ticket?.kind, "limit");
+  assert.equal(judged({ ...more, hasMore: false }).ticket?.kind, "stop");
+});
+
+test("an option that the order cannot have is a conflict, and is not dropped", () => {
+  const conflict = (some: Partial<Draft>, isIsolated = false, hasExits = true) =>
+    conflictIn(drafted(some, perpetual()), { isIsolated, hasExits });
+  assert.equal(conflict({ trigger: "1" }), null);
+  assert.equal(conflict({ stopLoss: "1" }, true), null);
+  assert.equal(conflict({ trigger: "1" }, true), "isolatedTrigger");
+  assert.equal(conflict({ stopLoss: "1" }, true, false), "isolatedExits");
+  assert.equal(conflict({ stopLoss: "1", trigger: "2" }), "excludedExits");
+  assert.equal(conflict({ takeProfit: "1", reduceOnly: true }), "excludedExits");
 });
 
 test("a trigger waits in the direction in which it lies, and a stop's sale is reduce-only", () => {

@@ -31,7 +31,7 @@ export interface Draft {
   size: string;
   /** In the quote token, the size is the most lots that are worth no more. */
   sizeIn: "base" | "quote";
-  /** What follows counts only while it is shown. */
+  /** Whether the fields that follow are shown. They count either way. */
   hasMore: boolean;
   trigger: string;
   /** The market's price when the trigger was typed, which says in which direction it waits. */
@@ -42,18 +42,20 @@ export interface Draft {
   reduceOnly: boolean;
 }
 
-const PLAIN = {
+/** The fields that belong to one order, and must not reach the next one. */
+export const UNSET = {
+  size: "",
   trigger: "",
   typedAt: null,
   takeProfit: "",
   stopLoss: "",
-  lifetime: "gtc",
-  reduceOnly: false,
 } as const;
 
 export const EMPTY: Draft = {
-  ...{ side: "buy", type: "limit", price: "", isPriceChosen: false, size: "", hasMore: false },
-  ...PLAIN,
+  ...{ side: "buy", type: "limit", price: "", isPriceChosen: false, hasMore: false },
+  ...UNSET,
+  lifetime: "gtc",
+  reduceOnly: false,
   sizeIn: "base",
   split: null,
 };
@@ -71,8 +73,12 @@ export interface Ticket extends Intent {
 
 export type NumberName = "price" | "size" | "trigger" | "takeProfit" | "stopLoss";
 
+/** An option that is filled in, but that the order cannot have. It is never just left out. */
+export type Conflict = "isolatedTrigger" | "isolatedExits" | "excludedExits";
+
 /** What keeps an order from being sent, though its numbers can be read. */
 export type Obstacle =
+  | Conflict
   | "noOffers"
   | "noPrice"
   | "noPosition"
@@ -87,18 +93,20 @@ export type Judgement =
   | { ticket: Ticket; obstacle: Obstacle | null; unread?: undefined }
   | { ticket?: undefined; obstacle: Obstacle | null; unread?: NumberName };
 
-/** The draft without what does not apply: hidden options, and those that exclude each other. */
-export function inForce(
-  draft: Draft,
-  can: { isPerpetual: boolean; isIsolated: boolean; hasExits: boolean },
-): Draft {
-  const shown = draft.hasMore ? draft : { ...draft, ...PLAIN };
-  const trigger = can.isIsolated ? "" : shown.trigger;
-  const reduceOnly = shown.reduceOnly && (can.isPerpetual || shown.side === "sell");
-  const exits = !can.hasExits || trigger.trim() || reduceOnly ? PLAIN : shown;
-  const lifetime = shown.type === "market" ? "ioc" : shown.lifetime;
-  const { takeProfit, stopLoss } = exits;
-  return { ...shown, trigger, reduceOnly, lifetime, takeProfit, stopLoss };
+/** The draft without the choices that its side and its type do not offer. */
+export function inForce(draft: Draft, can: { isPerpetual: boolean }): Draft {
+  const reduceOnly = draft.reduceOnly && (can.isPerpetual || draft.side === "sell");
+  return { ...draft, reduceOnly, lifetime: draft.type === "market" ? "ioc" : draft.lifetime };
+}
+
+export function conflictIn(
+  { trigger, takeProfit, stopLoss, reduceOnly }: Draft,
+  can: { isIsolated: boolean; hasExits: boolean },
+): Conflict | null {
+  if (trigger.trim() && can.isIsolated) return "isolatedTrigger";
+  if (!takeProfit.trim() && !stopLoss.trim()) return null;
+  if (!can.hasExits) return "isolatedExits";
+  return trigger.trim() || reduceOnly ? "excludedExits" : null;
 }
 
 export function judge(draft: Draft, setting: Setting): Judgement {

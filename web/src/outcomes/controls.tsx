@@ -7,7 +7,6 @@ import { Problem, useAttempt } from "../account/attempt.tsx";
 import { askToConnect, trader, wallet } from "../account/session.ts";
 import { useLacksClaim } from "../claims/Claims.tsx";
 import { t as claimText } from "../claims/texts.ts";
-import { ignoreHeldEnter } from "../orders/form/shortcuts.ts";
 import { spendableUnits } from "../orders/margin/backing.ts";
 import { moneyNeeded } from "../orders/wording.ts";
 import { Loaded, useLoaded } from "../ui/loading.tsx";
@@ -41,7 +40,7 @@ export function ActionForm({ terms, verb, kind, action, cost, onDone, children }
     if (isReady) void run(() => send(action, terms.token, cost).then(onDone));
   };
   return (
-    <form class="stack" onSubmit={submit} onKeyDown={ignoreHeldEnter}>
+    <form class="stack" onSubmit={submit}>
       {children}
       <Problem text={obstacle || problem} />
       {trader.value ? (

@@ -22,9 +22,6 @@ export function Figures() {
     ["orders.figure.fee", ticket && money(ticket.costs.fee, feeToken(shown, ticket.side))],
     ["orders.figure.worst", ticket && worstText(ticket)],
   ];
-  if (ticket?.trigger) {
-    facts.unshift([`orders.figure.${ticket.when}`, priceText(shown.grid, ticket.trigger)]);
-  }
   if (form.value.sizeIn === "quote") {
     const size = ticket && `${sizeText(shown.grid, ticket.size)} ${shown.base.symbol}`;
     facts.unshift(["orders.column.size", size]);

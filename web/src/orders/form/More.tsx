@@ -45,22 +45,23 @@ export function More() {
 }
 
 function Options() {
-  const { type, lifetime, trigger, reduceOnly } = form.value;
+  const { type, lifetime, trigger, takeProfit, stopLoss, reduceOnly } = form.value;
   const { reference } = setting.value;
   const lifetimes = LIFETIMES.map((value) => ({ value, label: t(`orders.lifetime.${value}`) }));
-  const level = (name: "trigger" | "takeProfit" | "stopLoss", disabled = false) => (
+  // A field that does not apply stays open while it has a value, so that it can be emptied.
+  const level = (name: "trigger" | "takeProfit" | "stopLoss", isOff: boolean) => (
     <StepField
       label={t(`orders.more.${name}`)}
       market={market.value}
       measure="price"
       value={form.value[name]}
       from={reference}
-      disabled={disabled}
+      disabled={isOff && !form.value[name]}
       isNarrow={name !== "trigger"}
       onValue={(text) => edit({ [name]: text, ...(name === "trigger" && { typedAt: reference }) })}
     />
   );
-  const hasNoExits = reduceOnly || trigger.trim() !== "";
+  const hasNoExits = !hasExits.value || reduceOnly || trigger.trim() !== "";
   return (
     <>
       {type === "limit" && (
@@ -74,8 +75,8 @@ function Options() {
           />
         </div>
       )}
-      {!isIsolated.value && level("trigger")}
-      {hasExits.value ? (
+      {level("trigger", isIsolated.value)}
+      {hasExits.value || takeProfit || stopLoss ? (
         <div class="pair exits">
           {level("takeProfit", hasNoExits)}
           {level("stopLoss", hasNoExits)}

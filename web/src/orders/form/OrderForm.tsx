@@ -11,9 +11,9 @@ import { OrderPriceCheck } from "../../prices/PriceCheck.tsx";
 import { Choice } from "../../ui/Choice.tsx";
 import { lazy } from "../../ui/lazy.tsx";
 import { draft, edit, isFormOpen, turnTo } from "../draft.ts";
-import { MarginDialog } from "../margin/MarginDialog.tsx";
+import { MarginDialog } from "../margin/dialogs.ts";
 import { form, judgement, setting, usedMargin } from "../setting.ts";
-import type { Ticket } from "../ticket.ts";
+import { type Ticket, UNSET } from "../ticket.ts";
 import { lotsText } from "../wording.ts";
 import { Figures } from "./Figures.tsx";
 import { Funds, MarginChoice } from "./Funds.tsx";
@@ -22,7 +22,7 @@ import { More } from "./More.tsx";
 import { Price, suggestPrice } from "./Price.tsx";
 import { FORM_ID, Send } from "./Send.tsx";
 import { Size } from "./Size.tsx";
-import { ignoreHeldEnter, useShortcuts } from "./shortcuts.ts";
+import { useShortcuts } from "./shortcuts.ts";
 import { sendTicket } from "./submitting.ts";
 import "../orders.css";
 
@@ -38,8 +38,7 @@ export function OrderForm() {
   useSignalEffect(suggestPrice);
   return (
     <>
-      {/* biome-ignore lint/a11y/noStaticElementInteractions: keys of its fields */}
-      <div class="order-form" onKeyDown={ignoreHeldEnter}>
+      <div class="order-form">
         <Kinds />
         <Funds onMove={() => (isMoving.value = true)} />
         {Split ? <Split key={market.value.symbol} /> : <Form />}
@@ -54,17 +53,18 @@ function Form() {
   const sizeInput = useRef<HTMLInputElement>(null);
   useShortcuts(element, sizeInput);
 
-  const { ticket, obstacle, unread } = judgement.value;
+  // The button is worded from this ticket, and no other is sent.
+  const [drawn, { ticket, obstacle, unread }] = [draft.value, judgement.value];
   const submit = (event: Event) => {
     event.preventDefault();
     if (!trader.value) return askToConnect();
-    // Read anew: two clicks can come before the next drawing.
-    const now = judgement.peek();
-    if (!now.ticket || now.obstacle) {
+    if (draft.peek() !== drawn) return; // two clicks can come before the next drawing
+    if (!ticket || obstacle) {
+      if (drawn.trigger || drawn.takeProfit || drawn.stopLoss) edit({ hasMore: true });
       return lacking(element.current, unread === "size" ? sizeInput.current : null)?.focus();
     }
-    sendTicket(now.ticket);
-    edit({ size: "" });
+    sendTicket(ticket);
+    edit(UNSET);
     isFormOpen.value = false;
   };
   return (
@@ -82,7 +82,7 @@ function Form() {
         offers={setting.value.offers}
         index={perpetual.value?.index}
       />
-      <Send />
+      <Send order={ticket} />
       <Figures />
     </form>
   );

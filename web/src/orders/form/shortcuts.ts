@@ -5,7 +5,7 @@ import { useEffect } from "preact/hooks";
 import { market } from "../../app/route.ts";
 import { draft, edit, turnTo } from "../draft.ts";
 import { stepped } from "../StepField.tsx";
-import type { Draft } from "../ticket.ts";
+import { type Draft, UNSET } from "../ticket.ts";
 
 const SIDES: Record<string, "buy" | "sell"> = { b: "buy", s: "sell" };
 const UNIT_BEGUN = /\d[\sa-z]+$/i;
@@ -26,11 +26,6 @@ export function useShortcuts(
     addEventListener("keydown", hear);
     return () => removeEventListener("keydown", hear);
   }, []);
-}
-
-/** For a form that sends something: Enter does so when it goes down, not while it is held. */
-export function ignoreHeldEnter(event: KeyboardEvent): void {
-  if (event.key === "Enter" && event.repeat) event.preventDefault();
 }
 
 const isInForm = (element: Element) => element.closest(".order-form") !== null;
@@ -69,13 +64,13 @@ function press(event: KeyboardEvent, form: HTMLFormElement, size: HTMLInputEleme
     size?.focus();
     size?.select();
   } else if (key === "Escape" && !form.closest("dialog")) {
-    edit({ size: "", price: "", isPriceChosen: false, trigger: "", takeProfit: "", stopLoss: "" });
+    edit({ ...UNSET, price: "", isPriceChosen: false });
     if (target instanceof HTMLElement && isInForm(target)) target.blur();
   } else if (target === document.body) {
     // Buttons, tabs and lists have their own use for Enter and the arrows.
     const { grid } = market.peek();
     const ticks = stepped(grid.ticks(draft.peek().price), key);
-    if (key === "Enter" && !event.repeat) form.requestSubmit();
+    if (key === "Enter") form.requestSubmit();
     if (ticks === null || draft.peek().type !== "limit") return;
     event.preventDefault();
     edit({ price: grid.price(ticks), isPriceChosen: true });

@@ -12,10 +12,10 @@ import { type InMarket, inMarkets, MarketCell, Nothing } from "../cells.tsx";
 import { type Position, positions } from "../own.ts";
 import { figure, money } from "../wording.ts";
 import { useClosingQuotes } from "./closing.ts";
-import { CloseDialog, ProtectDialog, triggersText } from "./Exits.tsx";
+import { MarginDialog, ProtectDialog } from "./dialogs.ts";
+import { CloseDialog, triggersText } from "./Exits.tsx";
 import { IdleBalance } from "./IdleBalance.tsx";
 import { PPM } from "./leverage.ts";
-import { MarginDialog } from "./MarginDialog.tsx";
 import { crossMargin } from "./margins.ts";
 import "../orders.css";
 

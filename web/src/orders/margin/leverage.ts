@@ -4,6 +4,7 @@
 import type { MarginView, PerpetualView, Side } from "@outcry/protocol";
 
 export const PPM = 1_000_000n;
+const BAND_PERCENT = 5; // no order trades or rests at a price that is so much worse than the mark
 const MARK_TICKS_MAX = 2 ** 31 - 1;
 
 export type Terms = Pick<PerpetualView, "symbol" | "tick_units" | "tiers" | "collateral">;
@@ -122,4 +123,10 @@ function tiered({ tiers }: Terms, value: bigint): bigint {
     before = initial_ppm;
   }
   return total;
+}
+
+/** The worst price at which an order can trade. */
+export function bandEdge(mark: number, side: Side): number {
+  const width = Math.floor((mark * BAND_PERCENT) / 100);
+  return side === "buy" ? mark + width : mark - width;
 }

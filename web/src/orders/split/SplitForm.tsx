@@ -81,7 +81,7 @@ export function SplitForm({ size, order, costsFor, facts, preview, onSend, ...pr
         offers={setting.value.offers}
         index={perpetual.value?.index}
       />
-      <Send />
+      <Send order={costs && { ...order, kind: draft.value.split ?? "limit" }} />
       <Facts
         facts={[...facts, ...costFacts(costs)].map(({ name, value }) => ({
           name,
