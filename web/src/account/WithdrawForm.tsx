@@ -10,10 +10,9 @@ import {
 import { useSignal } from "@preact/signals";
 import { api } from "../app/connection.ts";
 import { t } from "../app/texts.ts";
-import { drawing, drawnUnits, spendableUnits } from "../orders/margin/backing.ts";
+import { drawnUnits, spendableUnits } from "../orders/margin/backing.ts";
 import { crossMargin } from "../orders/margin/margins.ts";
 import { NearerLiquidation, useHaltText } from "../orders/margin/removal.tsx";
-import { carryOutAll } from "../orders/sending.ts";
 import { money } from "../orders/wording.ts";
 import { Address } from "../ui/Address.tsx";
 import { amount, span } from "../ui/format.ts";
@@ -33,10 +32,6 @@ import {
 } from "./withdrawals.ts";
 
 const REFRESH_MS = 15_000;
-
-/** If the owner declines to sign, what was drawn from the cross margin goes back. */
-const drawAndWithdraw: typeof withdraw = (token, units, onBegun) =>
-  carryOutAll(drawing(token, units), () => withdraw(token, units, onBegun));
 
 export function WithdrawForm() {
   const text = useSignal("");
@@ -89,7 +84,7 @@ export function WithdrawForm() {
       text={text}
       available={free}
       restriction={halt}
-      send={drawAndWithdraw}
+      send={withdraw}
       facts={facts}
     >
       {margin && <NearerLiquidation margin={margin} units={drawn} />}

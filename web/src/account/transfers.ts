@@ -10,7 +10,16 @@ import { address } from "./session.ts";
 /** The stages in order. In the first one nothing that moves money is signed yet. */
 export const STAGES = {
   deposit: ["allowing", "sending", "mining", "crediting", "done"],
-  withdrawal: ["signing", "requesting", "executing", "rolling", "committing", "paying", "done"],
+  withdrawal: [
+    "signing",
+    "requesting",
+    "drawing",
+    "executing",
+    "rolling",
+    "committing",
+    "paying",
+    "done",
+  ],
 } as const;
 
 export type Kind = keyof typeof STAGES;
@@ -38,6 +47,8 @@ export interface Transfer {
   envelope: string;
   /** What the wallet has signed for a withdrawal; null if that has failed and used its nonce. */
   signed?: SignedWithdrawal | null;
+  /** The units that leave the cross margin once the withdrawal is signed; absent for none. */
+  drawn?: string;
   /** Whether a trading key signs the withdrawal, as the network is older than version 6. */
   usesKey?: boolean;
   /** What a contract asks of the vault instead of signing, and the first block that may have it. */
@@ -71,8 +82,9 @@ export function isDraft({ kind, stage }: Transfer): boolean {
 }
 
 /** The stages that a transfer goes through: a withdrawal is either signed or requested. */
-export function stagesOf({ kind, request }: Transfer): Stage[] {
-  return STAGES[kind].filter((stage) => stage !== (request ? "signing" : "requesting"));
+export function stagesOf({ kind, request, drawn }: Transfer): Stage[] {
+  const skipped = [request ? "signing" : "requesting", !drawn && "drawing"];
+  return STAGES[kind].filter((stage) => !skipped.includes(stage));
 }
 
 export function begin(
@@ -150,7 +162,7 @@ function isTransfer(found: unknown): boolean {
   return (
     stages.includes(one.stage) &&
     texts.every((text) => typeof text === "string") &&
-    /^\d+$/.test(one.units) &&
+    [one.units, one.drawn ?? "0"].every((units) => /^\d+$/.test(units)) &&
     network.tokens.some(({ id }) => id === one.token) &&
     Array.isArray(one.place) &&
     [

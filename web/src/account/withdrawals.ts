@@ -8,6 +8,7 @@ import {
   hasSignedWithdrawals,
   isRefused,
   Refused,
+  type SignedWithdrawal,
   type Status,
   sendWithdrawal,
   signWithdrawal,
@@ -17,9 +18,15 @@ import {
 } from "@outcry/protocol";
 import { isCoin, type Vault } from "@outcry/protocol/vault";
 import { api, network } from "../app/connection.ts";
+import { warnIfInterrupted } from "../app/interruptions.ts";
 import { explain } from "../app/notices.ts";
 import { checkParameters, governedNetwork } from "../app/parameters.ts";
 import { t } from "../app/texts.ts";
+import { drawing, drawnUnits, idleUnits } from "../orders/margin/backing.ts";
+import { smaller } from "../orders/margin/leverage.ts";
+import { removing } from "../orders/margin/operations.ts";
+import { carryOutAll, inTurn, refreshFunds } from "../orders/sending.ts";
+import { money } from "../orders/wording.ts";
 import {
   detectContract,
   enterChain,
@@ -38,10 +45,14 @@ const SIGNING_MS = 3_000; // for validators to sign a rollup block, and to send 
 const ROLLUP_MS_MAX = 6 * 3_600_000; // there is a rollup block at least so often
 const ADOPTED_MAX = 8; // anybody can send you withdrawals: only the largest are shown
 const SPREAD_MS = 4_000; // a signed withdrawal that is not executed by then is sent again
+const DRAW_MS = 10_000; // a draw that another tab has begun gets so long to be executed
 const SPREAD_NODES_MAX = 4;
 const GUARDED_VAULT = 3;
 const [REPEATED, UNKNOWN] = ["E114", "E404"];
 const EXECUTED = ["executed", "committed", "final"];
+
+/** The withdrawals for which this tab is drawing on the cross margin, by their ids. */
+const drawingHere = new Set<string>();
 
 export interface Terms {
   /** The part of the withdrawal that is offered to the sender of the payment. */
@@ -122,19 +133,26 @@ export async function withdraw(token: Token, units: bigint, onBegun: (id: string
   if (isRequested) return requestWithdrawal(what, terms.fee, vault, onBegun);
   const earlier = await unfinished(token.id, `${units}`);
   const usesKey = !earlier && !hasSignedWithdrawals(status);
-  const draft = begin({ kind: "withdrawal", ...what, usesKey });
+  const lacking = usesKey ? 0n : drawnUnits(token.id, units);
+  const drawn = lacking ? `${lacking}` : undefined;
+  const draft = begin({ kind: "withdrawal", ...what, usesKey, drawn });
   onBegun(draft.id);
-  if (usesKey) await sendByKey(draft, owner, terms.fee);
-  else await sendSigned(draft, owner, terms.fee, earlier);
+  if (!usesKey) return sendSigned(draft, owner, terms.fee, earlier);
+  await carryOutAll(drawing(token, units), () => sendByKey(draft, owner, terms.fee)).catch(
+    (error) => {
+      forget(draft.id);
+      throw error;
+    },
+  );
 }
 
 /** The same withdrawal, if it was refused or has expired, and its nonce may be unused. Throws if it
  * is still under way, or was executed after all: the owner has to know that before signing. */
 async function unfinished(token: number, units: string): Promise<Transfer | undefined> {
   const isSame = (one: Transfer) => one.token === token && one.units === units;
-  const earlier = transfers
-    .peek()
-    .find((one) => one.signed && one.stage === "executing" && isSame(one));
+  const isOpen = ({ signed, stage }: Transfer) =>
+    signed && ["drawing", "executing"].includes(stage);
+  const earlier = transfers.peek().find((one) => isOpen(one) && isSame(one));
   if (!earlier) return undefined;
   if (!earlier.failure && isValid(earlier)) throw new Error(t("account.withdrawal.isUnderWay"));
   const found = await envelopeOf(earlier);
@@ -144,7 +162,8 @@ async function unfinished(token: number, units: string): Promise<Transfer | unde
   throw new Error(t("account.withdrawal.wasExecuted"));
 }
 
-/** It takes the nonce of an `earlier` one, so at most one of the two is executed. */
+/** It takes the nonce of an `earlier` one, so at most one of the two is executed. Nothing moves
+ * until the signature is stored, and from then on any tab can finish it. */
 async function sendSigned(draft: Transfer, owner: Owner, fee: bigint, earlier?: Transfer) {
   const { id, token, units } = draft;
   const { account, provider } = owner;
@@ -155,12 +174,50 @@ async function sendSigned(draft: Transfer, owner: Owner, fee: bigint, earlier?: 
     fee,
     nonce: earlier?.signed?.nonce,
   };
-  const signed = await signWithdrawal(api, network, provider, request).catch((error) => {
-    forget(id);
-    return failSigning(owner, error);
-  });
+  const sum = money(units, network.token(token) as Token);
+  const sign = () => signWithdrawal(api, network, provider, request);
+  const signed = await warnIfInterrupted(t("account.withdrawal.interrupted", { sum }), sign).catch(
+    (error) => {
+      forget(id);
+      return failSigning(owner, error);
+    },
+  );
   if (earlier) forget(earlier.id);
-  advance(draft, { stage: "executing", envelope: signed.envelope, signed });
+  const stage = draft.drawn ? "drawing" : "executing";
+  advance(draft, { stage, envelope: signed.envelope, signed });
+  if (!draft.drawn) return send(id, signed);
+  await drawAndSend({ ...draft, stage, signed }).catch(() => {}); // `resumeDrawing` tries again
+}
+
+/** It draws only what is still lacking, so it can be repeated. */
+async function drawAndSend(transfer: Transfer): Promise<void> {
+  const { id, owner, token, units, drawn = "0", signed } = transfer;
+  if (!signed || !advance(transfer, { sinceMs: Date.now() })) return;
+  drawingHere.add(id);
+  try {
+    await inTurn(async () => {
+      await refreshFunds();
+      if (address.peek() !== owner) throw new Error(t("account.connect.needed"));
+      const lacking = smaller(BigInt(drawn), BigInt(units) - idleUnits(token));
+      await carryOutAll(removing(owner, network.token(token) as Token, lacking));
+    });
+  } catch (error) {
+    if (!(error instanceof Refused) || error.isInDoubt) throw error;
+    return fail(transfer, error, false);
+  } finally {
+    drawingHere.delete(id);
+  }
+  if (advance(transfer, { stage: "executing" })) await send(id, signed);
+}
+
+/** Go on with a withdrawal whose tab was closed before the money had left the cross margin. */
+async function resumeDrawing(transfer: Transfer): Promise<void> {
+  if (drawingHere.has(transfer.id) || Date.now() < transfer.sinceMs + DRAW_MS) return;
+  if (isValid(transfer)) await drawAndSend(transfer);
+  else advance(transfer, { failure: t("account.withdrawal.expired") });
+}
+
+async function send(id: string, signed: SignedWithdrawal): Promise<void> {
   await sendWithdrawal(api, network, signed).catch((error) => {
     if (!(error instanceof Refused)) throw error;
     if (!error.isInDoubt) fail({ id, stage: "executing" }, error, error.code === REPEATED);
@@ -198,7 +255,6 @@ async function sendByKey({ id, token, units }: Transfer, owner: Owner, fee: bigi
   } catch (error) {
     const isRefusedForGood = error instanceof Refused && !error.isInDoubt;
     if (stage !== "signing" && !isRefusedForGood) return; // a node may have taken the envelope
-    forget(id);
     throw error;
   }
 }
@@ -206,6 +262,7 @@ async function sendByKey({ id, token, units }: Transfer, owner: Owner, fee: bigi
 /** Look once how far a withdrawal has come. */
 export async function followWithdrawal(transfer: Transfer, vault: Vault): Promise<void> {
   if (transfer.stage === "requesting") return followRequest(transfer, vault);
+  if (transfer.stage === "drawing") return resumeDrawing(transfer);
   if (transfer.stage === "executing" && (await followEnvelope(transfer))) return;
   const claim = (await claimsOf(transfer.owner)).find((one) => isOf(one, transfer));
   const place = claim ? [claim.rollup, claim.index] : transfer.place;

@@ -19,11 +19,11 @@ import { AmountField, mistakeIn, presentToken } from "../account/MoneyForm.tsx";
 import { presentOwner } from "../account/owner.ts";
 import { dialog } from "../account/session.ts";
 import { api, network } from "../app/connection.ts";
+import { warnIfInterrupted } from "../app/interruptions.ts";
 import { tokenOf } from "../app/tokens.ts";
-import { drawing, drawnUnits, spendableUnits } from "../orders/margin/backing.ts";
+import { drawnUnits, spendableUnits } from "../orders/margin/backing.ts";
 import { crossMargin } from "../orders/margin/margins.ts";
 import { NearerLiquidation } from "../orders/margin/removal.tsx";
-import { carryOutAll } from "../orders/sending.ts";
 import { Address } from "../ui/Address.tsx";
 import { Choice } from "../ui/Choice.tsx";
 import { PPM, percent, span } from "../ui/format.ts";
@@ -82,7 +82,7 @@ function AssetForm({ kind, chain, asset, onBegun }: Props & { asset: ChainAsset 
     event.preventDefault();
     if (!offer || !isAccepted) return;
     void run(async () => {
-      await carryOutAll(isDeposit ? [] : drawing(token, offer.units), () => begin(offer));
+      await warnIfInterrupted(t("crosschain.interrupted"), () => begin(offer));
       // The lock opens a visitor's account, after which the first steps would replace this view.
       if (dialog.value === "connect") dialog.value = "deposit";
       onBegun();

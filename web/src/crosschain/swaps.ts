@@ -27,6 +27,8 @@ import { address, trader, wallet } from "../account/session.ts";
 import { api, network } from "../app/connection.ts";
 import { notify } from "../app/notices.ts";
 import { tokenOf } from "../app/tokens.ts";
+import { drawing } from "../orders/margin/backing.ts";
+import { carryOutAll } from "../orders/sending.ts";
 import { deleteSwap, type StoredSwap, updateSwap } from "./store.ts";
 import { t } from "./texts.ts";
 import { refresh, stored } from "./watching.ts";
@@ -129,7 +131,10 @@ export async function begin(offer: Offer): Promise<void> {
   const share = await KeyShare.derive(provider, network.idBytes, terms).catch(fail);
   const request = await share.request(provider, network.chainId, tokenOf(terms.token)).catch(fail);
   if (Date.now() + ANSWER_MS_MIN > terms.expiresMs) throw new Error(t("crosschain.late"));
-  await keep(share, { request, paying: "unsigned" });
+  // The margin is left alone for as long as the wallet is open.
+  const funding =
+    terms.direction === "withdrawal" ? drawing(tokenOf(terms.token), offer.units) : [];
+  await carryOutAll(funding, () => keep(share, { request, paying: "unsigned" }));
 }
 
 /** Continue a swap that another program has begun. This browser never pays for it. */

@@ -8,6 +8,7 @@ import { Progress } from "../account/Progress.tsx";
 import { address } from "../account/session.ts";
 import { transfers, underWay } from "../account/transfers.ts";
 import { network } from "../app/connection.ts";
+import { warnIfInterrupted } from "../app/interruptions.ts";
 import { isWalletOpen } from "../loans/own.ts";
 import { capitalised, grouped, moment } from "../ui/format.ts";
 import { lazy } from "../ui/lazy.tsx";
@@ -131,7 +132,13 @@ function Plan({ plan }: { plan: Draft }) {
         </p>
       ))}
       <p class="muted">{t("leaving.signatures")}</p>
-      <button type="button" class="primary" onClick={() => running.peek() ?? carryOut(plan)}>
+      <button
+        type="button"
+        class="primary"
+        onClick={() =>
+          running.peek() ?? warnIfInterrupted(t("leaving.interrupted"), () => carryOut(plan))
+        }
+      >
         {t("leaving.confirm")}
       </button>
     </>

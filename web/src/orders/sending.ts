@@ -262,7 +262,7 @@ async function execute(actions: readonly Action[], account: string): Promise<Env
 }
 
 /** Read the balances and the margins, which the stream may tell too late for what follows. */
-async function refreshFunds(): Promise<void> {
+export async function refreshFunds(): Promise<void> {
   const before = balances.peek();
   const reading = api.get<AccountView>(`/v1/accounts/${address.peek()}`).catch(() => null);
   const [view] = await Promise.all([reading, refreshMargins()]);

@@ -10,8 +10,6 @@ import { enterChain, type Owner, presentOwner, withdrawingTrader } from "../acco
 import { advance, begin, forget } from "../account/transfers.ts";
 import { termsOf, withdraw } from "../account/withdrawals.ts";
 import { network } from "../app/connection.ts";
-import { drawing } from "../orders/margin/backing.ts";
-import { carryOutAll } from "../orders/sending.ts";
 import { executeAs } from "../shop/payer.ts";
 import { readAccounts } from "./accounts.ts";
 import { saveExitFile } from "./exit.ts";
@@ -53,8 +51,7 @@ export async function startMove(source: Source, listed: ProvenToken, units: bigi
   await prepareDeposit(owner, draft);
   store(draft);
   if (source === "wallet") return;
-  const leave = () => withdraw(token, units, (transfer) => advanceMove(draft, { transfer }));
-  await carryOutAll(drawing(token, units), leave).catch((error) => {
+  await withdraw(token, units, (transfer) => advanceMove(draft, { transfer })).catch((error) => {
     forgetMove(draft);
     throw error;
   });
