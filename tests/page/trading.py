@@ -38,7 +38,7 @@ class Form:
         """By their labels, in small letters and with `_` for what is between words."""
         labels = {"stop_loss": "Stop-loss", "take_profit": "Take-profit", "trigger": "Stop trigger"}
         for name, text in fields.items():
-            self.field(labels.get(name, name.capitalize())).fill(text)
+            self.field(labels.get(name, name.capitalize().replace("_", " "))).fill(text)
 
     def place(self, **fields):
         self.fill(**fields)

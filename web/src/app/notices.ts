@@ -11,7 +11,7 @@ export interface Notice {
   tone: "news" | "error";
 }
 
-const NOTICES_MAX = 3; // more: the oldest goes
+const NOTICES_MAX = 3; // more: the oldest news goes, or else the oldest error
 const SHOWN_MS = { news: 5_000, error: 20_000 };
 const REASON_CHARACTERS_MAX = 600;
 
@@ -21,7 +21,9 @@ let count = 0;
 export function notify(text: string, tone: Notice["tone"] = "news"): void {
   const id = ++count;
   const others = notices.peek().filter((notice) => notice.text !== text);
-  notices.value = [...others, { id, text, tone }].slice(-NOTICES_MAX);
+  const evicted =
+    others.length >= NOTICES_MAX && (others.find((one) => one.tone === "news") ?? others[0]);
+  notices.value = [...others.filter((one) => one !== evicted), { id, text, tone }];
   setTimeout(() => dismiss(id), SHOWN_MS[tone]);
 }
 

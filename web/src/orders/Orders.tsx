@@ -5,12 +5,19 @@ import { trader } from "../account/session.ts";
 import { hasText, t } from "../app/texts.ts";
 import { NOTHING, priceText } from "../market/figures.ts";
 import { ProofButton } from "../trust/ProofButton.tsx";
-import { moment } from "../ui/format.ts";
 import { lazy } from "../ui/lazy.tsx";
 import { type Column, Table } from "../ui/Table.tsx";
 import { Written } from "../ui/Written.tsx";
 import { ChangeButtons, ChangeField, type Editing, editingOf } from "./Changing.tsx";
-import { type InMarket, inMarkets, MarketCell, Nothing, Outdated, SideCell } from "./cells.tsx";
+import {
+  type InMarket,
+  inMarkets,
+  MarketCell,
+  Nothing,
+  Outdated,
+  SideCell,
+  TimeCell,
+} from "./cells.tsx";
 import { orders } from "./following.ts";
 import { hasEnded, isChangeable, isLive, levelOf, type Order, scaleOf } from "./order.ts";
 import { Progress, useSettling } from "./Progress.tsx";
@@ -57,7 +64,13 @@ function columnsOf(editing: Signal<Editing | null>): Column<Row>[] {
   return [
     {
       title: t("orders.column.time"),
-      cell: (row) => <span class="muted">{row.timeMs ? moment(row.timeMs) : NOTHING}</span>,
+      cell: (row) => (
+        <TimeCell
+          timeMs={row.timeMs}
+          height={row.height}
+          envelope={hasPlace(row) ? row.envelope : ""}
+        />
+      ),
     },
     {
       title: t("orders.column.market"),
@@ -67,7 +80,8 @@ function columnsOf(editing: Signal<Editing | null>): Column<Row>[] {
       title: t("orders.column.order"),
       cell: (row) => (
         <>
-          <SideCell side={row.side} /> <span>{t(`orders.kind.${row.kind}`)}</span>
+          <SideCell side={row.side} />{" "}
+          <span class="order-kind">{t(`orders.kind.${row.kind}`)}</span>
         </>
       ),
     },
@@ -155,11 +169,14 @@ function Status({ order }: { order: Order }) {
   );
 }
 
+/** The exchange's own orders come in no envelope, and name one of zeros. */
+function hasPlace({ number, height, envelope }: Order): boolean {
+  return (number > 0 || height > 0) && /[1-9a-f]/.test(envelope);
+}
+
 function Buttons({ row, onChange }: { row: Row; onChange: () => void }) {
-  const { key, envelope, receipt, height, number, change, kind } = row;
+  const { key, envelope, receipt, change, kind } = row;
   const isOwn = trader.value !== null && isLive(row) && kind !== "liquidation";
-  // The exchange's own orders come in no envelope, and name one of zeros.
-  const hasPlace = (number > 0 || height > 0) && /[1-9a-f]/.test(envelope);
   return (
     <>
       {isOwn && (
@@ -171,14 +188,13 @@ function Buttons({ row, onChange }: { row: Row; onChange: () => void }) {
             type="button"
             class="quiet"
             disabled={change === "cancel"}
-            // The second half of a double click would hit the row that has moved up meanwhile.
-            onClick={({ detail }) => detail < 2 && cancelOrder(key)}
+            onClick={() => cancelOrder(key)}
           >
             {t("orders.cancel")}
           </button>
         </>
       )}
-      {hasPlace && <ProofButton envelope={envelope} receipt={receipt} />}
+      {hasPlace(row) && <ProofButton envelope={envelope} receipt={receipt} />}
     </>
   );
 }

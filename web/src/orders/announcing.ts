@@ -2,6 +2,7 @@
 
 import type { AccountFillView, Activity, EventView, OrderView, OtherView } from "@outcry/protocol";
 import { effect } from "@preact/signals";
+import { announcePayment } from "../account/announcing.ts";
 import { trader } from "../account/session.ts";
 import { raiseAlert } from "../app/alerts.ts";
 import { network } from "../app/connection.ts";
@@ -16,6 +17,13 @@ import { hasEnded, isLive, kindOf } from "./order.ts";
 import { money, refusalText } from "./wording.ts";
 
 const PARENTS = ["twap", "participation", "all-or-none", "at-market"];
+const ENVELOPES_MAX = 64; // more: the oldest is forgotten
+
+/**
+ * A swap has one notice, and its orders have none. Either can be heard of first, so this has the
+ * notices of each envelope's nameless orders, or "swap" once it is known to be one.
+ */
+const announced = new Map<string, string[] | "swap">();
 
 /** The market of each warning, by its text. */
 let warnings = new Map<string, string>();
@@ -43,7 +51,11 @@ export function announceChanges(before: Activity, now: Activity): void {
   const groups = fillsByOrder(now.fills.filter(({ height }) => height > before.height));
   const ordersIn = ({ accounts }: Activity) => accounts.flatMap(({ orders }) => orders);
   const known = new Map(ordersIn(before).map((view) => [view.order, view]));
-  for (const fills of groups) if (!fills.some(isForced)) announceFills(fills);
+  const nameless = ordersIn(now).filter((view) => !view.client_id && view.height > before.height);
+  for (const fills of groups.filter((some) => !some.some(isForced))) {
+    const envelope = nameless.find(({ order }) => order === fills[0]?.order)?.envelope ?? "";
+    announceFills(fills, envelope);
+  }
   const parents = ordersIn(now).filter(({ kind }) => PARENTS.includes(kind));
   const carried = new Set(parents.flatMap(({ order, placed_for }) => [order, placed_for || order]));
   for (const view of ordersIn(now).filter(hasEnded)) {
@@ -60,6 +72,8 @@ export function announceEvent(event: EventView): void {
   if (!trader.peek()) return;
   announceLiquidity(event);
   if (event.type === "other") announceSale(event);
+  if (event.type === "other" && event.name === "converted") retractFills(event.envelope);
+  if (event.type === "transferred") announcePayment(event);
   if (event.type === "loss_shared") {
     const { market, units } = event;
     const token = network.market(market)?.quote;
@@ -73,6 +87,18 @@ export function announceEvent(event: EventView): void {
 
 export function isForced({ cause }: AccountFillView): boolean {
   return cause !== "trade" && cause !== "private";
+}
+
+function retractFills(envelope: string): void {
+  const earlier = announced.get(envelope) ?? [];
+  if (earlier !== "swap") earlier.forEach(retract);
+  remember(envelope, "swap");
+}
+
+function remember(envelope: string, notices: string[] | "swap"): void {
+  announced.set(envelope, notices);
+  const [oldest = ""] = announced.keys();
+  if (announced.size > ENVELOPES_MAX) announced.delete(oldest);
 }
 
 /** The oldest first. All steps of a liquidation count as one order. */
@@ -110,7 +136,8 @@ function announceSale({ name, fields }: OtherView): void {
   if (name === "finder_rewarded") notify(t("loans.news.rewarded", { got: sum("token", "units") }));
 }
 
-function announceFills(fills: AccountFillView[]): void {
+/** `envelope` is that of their order, if this could be part of a swap. */
+function announceFills(fills: AccountFillView[], envelope = ""): void {
   const [first] = fills;
   const market = first && network.market(first.market);
   if (!first || !market) return;
@@ -128,7 +155,9 @@ function announceFills(fills: AccountFillView[]): void {
     notify(details, "error");
     raiseAlert({ kind: "margin", id: `${first.market}.${first.cause}`, link, details });
   } else {
-    notify(deal);
+    const earlier = announced.get(envelope) ?? [];
+    if (earlier !== "swap") notify(deal);
+    if (earlier !== "swap" && envelope) remember(envelope, [...earlier, deal]);
     const details = first.cause === "private" ? undefined : deal;
     raiseAlert({ kind: "fill", id: `${first.order}.${fills.at(-1)?.height}`, link, details });
   }

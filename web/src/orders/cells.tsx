@@ -5,6 +5,9 @@ import { address, askToConnect } from "../account/session.ts";
 import { network } from "../app/connection.ts";
 import { linkTo } from "../app/route.ts";
 import { t } from "../app/texts.ts";
+import { NOTHING } from "../market/figures.ts";
+import { explorerLink } from "../network/links.tsx";
+import { moment } from "../ui/format.ts";
 import { Written } from "../ui/Written.tsx";
 import { trouble } from "./following.ts";
 
@@ -26,6 +29,19 @@ export function MarketCell({ market, account }: { market: Market; account: strin
       </a>{" "}
       {account !== address.value && <span class="badge">{t("orders.mode.isolated")}</span>}
     </>
+  );
+}
+
+/** A time that leads to its envelope in the explorer, or else to its block, once it has one. */
+export function TimeCell(props: { timeMs: number; height: number; envelope?: string }) {
+  const { timeMs, height, envelope } = props;
+  const text = timeMs ? moment(timeMs) : NOTHING;
+  if (!envelope && !height) return <span class="muted">{text}</span>;
+  const link = envelope ? explorerLink("envelope", envelope) : explorerLink("block", height);
+  return (
+    <a class="time-link muted" href={link} title={t("orders.explore")}>
+      {text}
+    </a>
   );
 }
 

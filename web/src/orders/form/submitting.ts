@@ -9,7 +9,7 @@ import { priceText, sizeText } from "../../market/figures.ts";
 import { opening } from "../composing.ts";
 import { applyLeverage } from "../margin/adjusting.ts";
 import { drawing, freeUnits, purchaseUnits, usesWholeBalance } from "../margin/backing.ts";
-import { positive } from "../margin/leverage.ts";
+import { bandEdge, positive } from "../margin/leverage.ts";
 import { margins } from "../margin/margins.ts";
 import { newClientId } from "../order.ts";
 import { inTurn, sendOrder } from "../sending.ts";
@@ -28,7 +28,6 @@ import {
 import { type Draft, judge, partOfMost, type Ticket } from "../ticket.ts";
 import { failureText, moneyNeeded, paidToken } from "../wording.ts";
 
-const BAND_PERCENT = 5; // no order rests at a price that is so much worse than the mark
 const BEYOND_BAND = "E253";
 const LACKING = ["E105", "E213", "E214"];
 
@@ -90,9 +89,7 @@ export async function chooseLeverage(times: number): Promise<void> {
 function advice({ code }: Refusal, draft: Draft): string {
   const shown = market.value;
   if (code === BEYOND_BAND && stake.value) {
-    const { mark } = stake.value;
-    const width = Math.floor((mark * BAND_PERCENT) / 100);
-    const price = priceText(shown.grid, draft.side === "buy" ? mark + width : mark - width);
+    const price = priceText(shown.grid, bandEdge(stake.value.mark, draft.side));
     return t("orders.advice.band", { price });
   }
   const missing = judge(draft, setting.value).ticket?.costs.missing;

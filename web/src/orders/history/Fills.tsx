@@ -5,10 +5,18 @@ import { address, trader } from "../../account/session.ts";
 import { hasText, t } from "../../app/texts.ts";
 import { shareTrade } from "../../chat/share.ts";
 import { NOTHING, priceText, sizeText } from "../../market/figures.ts";
-import { amount, moment, signed, toneOf } from "../../ui/format.ts";
+import { amount, signed, toneOf } from "../../ui/format.ts";
 import { type Column, Table } from "../../ui/Table.tsx";
 import { isForced } from "../announcing.ts";
-import { type InMarket, inMarkets, MarketCell, Nothing, Outdated, SideCell } from "../cells.tsx";
+import {
+  type InMarket,
+  inMarkets,
+  MarketCell,
+  Nothing,
+  Outdated,
+  SideCell,
+  TimeCell,
+} from "../cells.tsx";
 import { fills } from "../following.ts";
 import { feeToken, money } from "../wording.ts";
 import "../orders.css";
@@ -42,7 +50,7 @@ function columns(): Column<Row>[] {
   return [
     {
       title: t("orders.column.time"),
-      cell: (row) => <span class="muted">{moment(row.time_ms)}</span>,
+      cell: (row) => <TimeCell timeMs={row.time_ms} height={row.height} />,
     },
     {
       title: t("orders.column.market"),

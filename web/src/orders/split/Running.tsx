@@ -8,6 +8,7 @@ import { moment } from "../../ui/format.ts";
 import { useLoaded } from "../../ui/loading.tsx";
 import { ppmOf, Share } from "../../ui/Report.tsx";
 import { type InMarket, MarketCell, SideCell } from "../cells.tsx";
+import { orders as allOrders } from "../following.ts";
 import { type Order, scaleOf } from "../order.ts";
 import { cancelOrder } from "../sending.ts";
 import { averagePrice } from "../wording.ts";
@@ -38,7 +39,7 @@ function Item({ group }: { group: Group }) {
   const scale = scaleOf(first);
   const kind = scale ? "scale" : "twap";
   const untilMs = useLoaded(async () => (scale ? 0 : readEndMs(first)), [], REFRESH).value;
-  const { ppm, text } = scale ? scaleProgress(group, scale.orders) : twapProgress(first, untilMs);
+  const { ppm, text } = scale ? scaleProgress(group, scale) : twapProgress(first, untilMs);
   return (
     <li>
       <MarketCell market={first.listed} account={first.account} />
@@ -51,7 +52,7 @@ function Item({ group }: { group: Group }) {
         <button
           type="button"
           disabled={group.every(({ change }) => change === "cancel")}
-          onClick={({ detail }) => detail < 2 && cancelOrder(...group.map(({ key }) => key))}
+          onClick={() => cancelOrder(...group.map(({ key }) => key))}
         >
           {t(`split.cancel.${kind}`)}
         </button>
@@ -76,13 +77,18 @@ function twapProgress({ listed, filled, size, traded }: InMarket<Order>, untilMs
   return { ppm: ppmOf(filled, size), text: parts.filter(Boolean).join(", ") };
 }
 
-function scaleProgress(open: Group, count: number) {
-  const size = sizeText(
-    open[0].listed.grid,
-    open.reduce((left, one) => left + one.size - one.filled, 0),
+/** Only trades are progress. A replaced order is left out: its replacement counts its fills. */
+function scaleProgress(open: Group, { name, orders: count }: { name: string; orders: number }) {
+  const { grid } = open[0].listed;
+  const parts = allOrders.value.filter(
+    (one) => scaleOf(one)?.name === name && one.status !== "replaced",
   );
+  const sum = (some: Order[], field: "size" | "filled") =>
+    some.reduce((lots, one) => lots + one[field], 0);
+  const [filled, left] = [sum(parts, "filled"), sum(open, "size") - sum(open, "filled")];
+  const sizes = { size: sizeText(grid, left), filled: sizeText(grid, filled) };
   return {
-    ppm: ppmOf(count - open.length, count),
-    text: t("split.scale.progress", { open: open.length, count, size }),
+    ppm: ppmOf(filled, sum(parts, "size")),
+    text: t("split.scale.progress", { open: open.length, count, ...sizes }),
   };
 }

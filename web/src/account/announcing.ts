@@ -1,0 +1,29 @@
+// The notice for a payment from somebody else.
+
+import { digest, hex, type TransferredView, unhex } from "@outcry/protocol";
+import { computed } from "@preact/signals";
+import { network } from "../app/connection.ts";
+import { notify } from "../app/notices.ts";
+import { t } from "../app/texts.ts";
+import { amount, shortened } from "../ui/format.ts";
+import { address } from "./session.ts";
+
+const SUBACCOUNTS_MAX = 16;
+const ADDRESS_BYTES = 20;
+
+/** All accounts that the shown owner can have, as `exchange.types.subaccounts` derives them. */
+const ownAccounts = computed(() => {
+  const owner = address.value;
+  if (!owner) return [];
+  const subaccounts = Array.from({ length: SUBACCOUNTS_MAX }, (_, at) =>
+    digest("outcry/subaccount/1", network.idBytes, unhex(owner), Uint8Array.of(at + 1)),
+  );
+  return [owner, ...subaccounts.map((hash) => hex(hash.slice(0, ADDRESS_BYTES)))];
+});
+
+export function announcePayment({ sender, token, units }: TransferredView): void {
+  const known = network.token(token);
+  if (!known || ownAccounts.peek().includes(sender.toLowerCase())) return;
+  const sum = `${amount(units, known.decimals)} ${known.symbol}`;
+  notify(t("account.received", { sum, sender: shortened(sender) }));
+}
