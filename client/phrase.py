@@ -11,6 +11,7 @@ No message shows a word of a phrase.
 """
 
 import re
+from secrets import token_bytes
 from typing import Final
 
 from eth_account.hdaccount import key_from_seed
@@ -40,7 +41,7 @@ def phrase_of(wallet: Wallet) -> str:
 
 
 def wallet_of(phrase: str, *, number: int = 0, passphrase: str = "") -> Wallet:
-    """Restore a wallet from a recovery phrase.
+    """Restore a wallet from a recovery phrase, with a new trading key for you to authorize.
 
     Case, numbering and punctuation are ignored, and the first four letters of each word are enough.
 
@@ -52,7 +53,7 @@ def wallet_of(phrase: str, *, number: int = 0, passphrase: str = "") -> Wallet:
     words = words_in(phrase)
     if words[:1] != [MARK]:
         seed = Mnemonic.to_seed(" ".join(_checked(words, VALID_WORD_COUNTS)), passphrase)
-        return Wallet.from_hex(key_from_seed(seed, _PATH.format(number)).hex())
+        return _restored(key_from_seed(seed, _PATH.format(number)))
     if number or passphrase:
         raise InvalidPhrase(
             f"a phrase that begins with {MARK} has one wallet and no passphrase; leave these out"
@@ -60,7 +61,11 @@ def wallet_of(phrase: str, *, number: int = 0, passphrase: str = "") -> Wallet:
     bits = 0
     for word in _checked(words[1:], [WORDS]):
         bits = bits << _WORD_BITS | _ENGLISH.wordlist.index(word)
-    return Wallet.from_hex((bits >> _CHECKSUM_BITS).to_bytes(SECRET_BYTES, "big").hex())
+    return _restored((bits >> _CHECKSUM_BITS).to_bytes(SECRET_BYTES, "big"))
+
+
+def _restored(secret: bytes) -> Wallet:
+    return Wallet(secret, token_bytes(SECRET_BYTES))  # an earlier trading key may have been stolen
 
 
 def words_in(text: str) -> list[str]:

@@ -60,7 +60,13 @@ def import_key(
         key = str(typer.prompt("Private key (hex)", hide_input=True, err=True))
     else:
         key = _read_key()
-    _store(Wallet.from_hex(key), wallet, replace=replace, light=light, as_json=as_json)
+    _store(
+        Wallet.from_hex(key).with_new_trading_key(),
+        wallet,
+        replace=replace,
+        light=light,
+        as_json=as_json,
+    )
 
 
 def _read_key() -> str:
