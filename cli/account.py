@@ -20,6 +20,7 @@ from outcry.cli.options import (
 from outcry.cli.other_balances import money_elsewhere, outside_balances, remark_fields
 from outcry.cli.output import instant, print_json, print_remarks, print_table
 from outcry.cli.parsing.group import ShowsByDefault
+from outcry.cli.payments import payment
 from outcry.cli.wallet.everything import UnwindOption, free_everything, say_step
 from outcry.cli.whole_balance import amount_text, free_amount, left_behind
 
@@ -100,6 +101,7 @@ def list_accounts(options: OwnerOptions, address: OwnerArgument = None) -> None:
 
 
 @app.command("transfer", epilog="Example: outcry account transfer 100 USD --to 2")
+@payment
 def transfer(
     options: SendOptions,
     amount: AmountArgument,

@@ -32,6 +32,7 @@ from outcry.cli.output import (
     say,
     warn,
 )
+from outcry.cli.payments import note_payments
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
@@ -223,6 +224,7 @@ async def open_trader(
         approve_terms=ask_about_terms if sys.stdin.isatty() else None,
     ) as trader:
         trader._limits.confirm = confirm_limit
+        note_payments(trader)
         await warn_by_node(trader)
         if _VAULT_ENDPOINTS:
             yield trader.through_vault()
@@ -404,12 +406,13 @@ async def finish(trader: "Trader", sent: "Submission", *, wait: bool) -> dict[st
         result["receipt"] = document.render(sent.receipt)
     if sent.begun_ms is not None:
         now = "was not sent again" if sent.receipt is None else "is executed only once"
+        result["begun_ms"] = sent.begun_ms
         say(f"this request was started at {instant(sent.begun_ms)}; it {now}")
     if not wait:
         return result | {"state": "accepted"}
     with progress("waiting for execution"):
         done = await trader.confirm(sent)
     announce_end(trader)
-    if done.id != result["envelope"]:  # signed again: another program had taken the nonce
+    if done.id != result["envelope"]:  # another signature for the same request was executed
         result = {"envelope": done.id, "last_valid": sent.last_valid}
     return result | {"state": done.state, "height": done.height, "position": done.position}

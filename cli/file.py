@@ -21,6 +21,7 @@ from outcry.cli.output import (
     size_text,
     transferred,
 )
+from outcry.cli.payments import payment
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
@@ -55,6 +56,7 @@ def _lease_span(text: str) -> float:
 
 
 @app.command("put", epilog="Example: outcry file put report.pdf --name q3.pdf")
+@payment
 def put(
     options: OwnerOptions,
     path: Annotated[

@@ -31,6 +31,7 @@ _EXITS = {
     "E442": EXIT_NOT_THERE,  # no node answered
     "E605": EXIT_NOT_THERE,  # no node has its history available
     "E446": EXIT_NOT_THERE,  # no node said what became of an envelope: it may be executed
+    "E584": EXIT_NOT_THERE,  # likewise, for a payment that an earlier command has begun
     "E447": EXIT_NOT_THERE,  # likewise, until its last valid height has passed
     "E448": EXIT_NOT_THERE,  # the stream could not be resumed
     "E043": EXIT_NOT_THERE,  # too few endpoints of another chain answered

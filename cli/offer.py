@@ -18,6 +18,7 @@ from outcry.cli.order.options import (
 )
 from outcry.cli.order.price_check import YesOption, confirm_price
 from outcry.cli.output import print_json, print_table
+from outcry.cli.payments import payment
 from outcry.cli.whole_balance import is_all, order_size
 
 if TYPE_CHECKING:
@@ -68,6 +69,7 @@ def make(
 
 
 @app.command("accept", epilog="Example: outcry offer accept 17")
+@payment
 def accept(
     options: SendOptions,
     offer: Annotated[int, typer.Argument(help="Number of the offer, from outcry offer list.")],

@@ -21,6 +21,7 @@ from outcry.cli.connect import (
 from outcry.cli.option_groups import App
 from outcry.cli.options import AmountArgument, EvmOption
 from outcry.cli.output import instant, print_json, progress
+from outcry.cli.payments import payment
 from outcry.cli.wallet.everything import withdraw_everything
 from outcry.cli.wallet.other_chains import (
     ChainTransfer,
@@ -86,6 +87,7 @@ app = App()
     "Everything that you have: outcry withdraw all\n\n"
     "To another chain: outcry withdraw 100 USD --to-chain base",
 )
+@payment
 def withdraw(
     options: TransferOptions,
     amount: AmountArgument,

@@ -84,6 +84,7 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.client.faults import OrderRejected as OrderRejected
     from outcry.client.faults import OutcomeUnknown as OutcomeUnknown
     from outcry.client.faults import PaidToNobody as PaidToNobody
+    from outcry.client.faults import PaymentInDoubt as PaymentInDoubt
     from outcry.client.faults import ReceiptInvalid as ReceiptInvalid
     from outcry.client.faults import RefusedByNode as RefusedByNode
     from outcry.client.faults import Replaced as Replaced

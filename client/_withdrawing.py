@@ -6,7 +6,6 @@ finds the note, and signs only with its nonce. A refusal leaves the note, too: t
 kept the bytes.
 """
 
-import time
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import replace
@@ -14,12 +13,13 @@ from secrets import randbelow
 
 from outcry.client import amounts
 from outcry.client._owner import Owner
-from outcry.client.envelopes.sent import Sent
+from outcry.client.envelopes.expiry import bounded_time_ms
+from outcry.client.envelopes.intents import Intent
 from outcry.client.envelopes.submission import EXECUTED, LIFETIME_BLOCKS, Submission
-from outcry.client.faults import OrderRejected, RefusedByNode
-from outcry.client.orders.renewal import Renewing
+from outcry.client.faults import RefusedByNode
+from outcry.client.payments import NotedPayment
 from outcry.client.pending import PendingTransaction
-from outcry.client.views import EnvelopeView, Status
+from outcry.client.views import Status
 from outcry.exchange.envelope import (
     ENVELOPE_BYTES_MAX,
     SignedWithdrawal,
@@ -29,11 +29,9 @@ from outcry.exchange.envelope import (
 from outcry.exchange.money.sequences import NS_PER_MS
 from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.types.faults import WithdrawalRepeated
-from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
 from outcry.primitives import codec
 
 WITHDRAWAL_LIFETIME_MS = 600_000  # block time; later a signature is refused with E115
-BLOCK_TIME_AHEAD_MS_MAX = 3_600_000  # of this machine's clock; a node's later time is not believed
 
 _NOT_SHOWN = "the same withdrawal was interrupted and probably executed, but no node shows it"
 _CHECK_FIRST = (
@@ -42,10 +40,8 @@ _CHECK_FIRST = (
 )
 
 
-class Withdrawing(Owner, Renewing):
+class Withdrawing(Owner):
     """The methods of `Trader` that sign withdrawals of the wallet's own accounts."""
-
-    _number: int
 
     def _purpose(self, action: Withdraw) -> str:
         """What tells the notes of this withdrawal from all others."""
@@ -59,22 +55,19 @@ class Withdrawing(Owner, Renewing):
         has used its nonce and moved no money."""
         notes, wanted = self.wallet.withdrawals, self._purpose(action)
         left = None if another else notes.left(wanted)
+        if left is None:
+            await self._check_covered([action])
         note = left or notes.begin(wanted, self._sign_new_withdrawal(action, status))
         try:
             if left:
                 sent = await self._resume_withdrawal(note, action, status)
             else:
                 sent = await self._send_withdrawal(note.signed[0], action)
-            try:
-                yield sent
-            except OrderRejected:  # perhaps of another envelope
-                executed = [one for one in await self._views(sent.id) if one.state in EXECUTED]
-                if executed and all(one.rejections for one in executed):
-                    notes.end(note)
-                raise
-            notes.end(note)
-        finally:
+        except BaseException:
             notes.release(note)
+            raise
+        async with self._ending(NotedPayment(note, self._is_to_other(action)), sent.id):
+            yield sent
 
     async def _resume_withdrawal(
         self, note: PendingTransaction, action: Withdraw, status: Status
@@ -84,7 +77,7 @@ class Withdrawing(Owner, Renewing):
         states: set[str] = set()
         for wire in note.signed:
             identity = envelope_id(wire, self.network)
-            states = {found.state for found in await self._views(identity)}
+            states = {found.state for found in await self._submitter.delivery.views(identity)}
             if states & EXECUTED:
                 return Submission(identity, _decoded(wire).last_valid, None, 1, note.since_ms)
         newest = _decoded(note.signed[-1])
@@ -99,15 +92,10 @@ class Withdrawing(Owner, Renewing):
             raise RefusedByNode(fault.code, _NOT_SHOWN, _CHECK_FIRST, fault.status) from fault
         return replace(sent, begun_ms=note.since_ms)
 
-    async def _views(self, identity: bytes) -> list[EnvelopeView]:
-        """An envelope, as each node that knows it shows it."""
-        views = await self._nodes.get_each(f"/v1/envelopes/0x{identity.hex()}", EnvelopeView)
-        return list(views.values())
-
     async def _send_withdrawal(self, wire: bytes, action: Withdraw) -> Submission:
         submitter = self._submitter
-        sent = Sent(submitter, wire, (action,), LIFETIME_BLOCKS, nonce=None)
-        submitter.lately.note(envelope_id(wire, self.network), sent, None)
+        intent = Intent(submitter, (action,), LIFETIME_BLOCKS)
+        submitter.lately.note(intent, envelope_id(wire, self.network), wire)
         return replace(await submitter.deliver(wire, _decoded(wire).last_valid), actions=1)
 
     def _sign_new_withdrawal(self, action: Withdraw, status: Status) -> bytes:
@@ -119,9 +107,7 @@ class Withdrawing(Owner, Renewing):
 
     def _sign_withdrawal(self, action: Withdraw, status: Status, nonce: int | None = None) -> bytes:
         """The wire bytes, with a new nonce unless one is given."""
-        time_ms = status.time_ms
-        if self.genesis.exchange.chain_id not in DEVELOPMENT_CHAINS:  # there it may be virtual
-            time_ms = min(time_ms, time.time_ns() // NS_PER_MS + BLOCK_TIME_AHEAD_MS_MAX)
+        time_ms = bounded_time_ms(self.genesis, status.time_ms)
         token = self.known_tokens[action.token]
         return sign_withdrawal(
             self.wallet.evm,

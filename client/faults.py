@@ -9,11 +9,12 @@ RemoteFault
     NetworkMismatch     E444  the node belongs to another network
     ReceiptInvalid      E445  the receipt of an envelope has no valid signature
     OutcomeUnknown      E446  an envelope was sent, and no node confirmed it
+      PaymentInDoubt    E584  the same payment was begun earlier, and no node shows it
     Unanswered          E455  a request may have arrived, and no node answered
     NotExecuted         E447  an envelope was not executed within the deadline
     StreamBroken        E448  a subscription could not be resumed
     BookDiverged        E449  the checksum of a book differs from the node's
-    AccountUnproven     E458  the node does not prove the keys of an account
+    AccountUnproven     E458  the node does not prove the state of an account
     KeysUnproven        E492  the node does not prove the validators to which orders are sealed
     ForgedMessage       E457  the node shows a message without its author's signature
     FileUnproven        E466  the node sent something else than the requested file
@@ -80,6 +81,7 @@ class RefusedByNode(ClientFault, code="E441"):
         self.status = status
         self.repeated = False  # whether an earlier attempt of the same request may have arrived
         self.endpoint = ""  # of the node, where it refused a whole request
+        self.envelope = b""  # the id of the envelope that it refused, if it was one
         self.retry_after_s = 0.0  # how long the node asks to wait
 
 
@@ -173,6 +175,19 @@ class OutcomeUnknown(ClientFault, code="E446"):
         self.envelope = envelope
         self.reason = reason
         self.sent: Any = envelope
+
+
+class PaymentInDoubt(OutcomeUnknown, code="E584"):
+    """The same payment was begun earlier and may have been made, but no node shows it."""
+
+    def __init__(self, envelope: bytes, begun_ms: int) -> None:
+        super().__init__(envelope, "its nonce cannot be used any more")
+        self.begun_ms = begun_ms
+        self.args = (
+            f"the same payment was sent earlier, as envelope 0x{envelope.hex()}, and no node shows "
+            "whether it was made; repeat this through another node, or check your balance, and if "
+            "the payment is missing add --another, or another=True in a program",
+        )
 
 
 class NotSent(ClientFault, code="E866"):

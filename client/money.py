@@ -173,10 +173,9 @@ class Money(Withdrawing):
     ) -> AsyncIterator[Submission]:
         """Send an action built by `withdrawal`, and yield a `Submission` to pass to `confirm`.
 
-        If the wallet's EVM key signs the withdrawal, the `with` statement is safe to retry. After
-        an exception or a crash, the next call with the same terms resumes that withdrawal and sets
-        `begun_ms`. A new withdrawal is made if the earlier `with` block exited normally or is still
-        running, or if you pass `another=True`.
+        The `with` statement is safe to retry. After an exception or a crash, the next call with the
+        same terms resumes that withdrawal and sets `begun_ms`. A new withdrawal is made if the
+        earlier `with` block exited normally or is still running, or if you pass `another=True`.
 
         Errors: `RefusedByNode` with E114 if the earlier withdrawal was probably executed, but no
         node has a record of it.
@@ -186,9 +185,10 @@ class Money(Withdrawing):
         if another or not is_begun:
             await self._check_payable(action, status)
         if status is None or not (is_begun or _has_signed_withdrawals(status)):
-            yield await self.batch([action])
-            return
-        async with self._withdrawing_signed(action, status, another=another) as sent:
+            sending = self.once([action], another=another)
+        else:
+            sending = self._withdrawing_signed(action, status, another=another)
+        async with sending as sent:
             yield sent
 
     async def _check_payable(self, action: Withdraw, status: Status | None) -> None:

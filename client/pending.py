@@ -9,12 +9,12 @@ A damaged record may be that of any payment, so it stops all of them with `Recor
 
 import time
 from collections.abc import Iterator
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack, contextmanager, suppress
 
 import msgspec
 
 from outcry.aliases import keep_released_names
-from outcry.client.faults import RecordUnusable
+from outcry.client.faults import RecordUnusable, RefusedByNode
 from outcry.client.store import RecordStore, wallet_store
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.formats import WRITTEN_LATER, is_later
@@ -64,6 +64,7 @@ class PendingTransactions:
         self._store = (store or wallet_store(None, "under-way")).raising(_unusable)
         self._kept: dict[str, PendingTransaction] = {}
         self._held: set[str] = set()
+        self._settled: dict[str, PendingTransaction] | None = None  # see `keeping_settled`
 
     def move_to(self, store: RecordStore) -> None:
         """Use another store, and copy to it the records that this process has in memory."""
@@ -147,12 +148,40 @@ class PendingTransactions:
         self._store.remove_locks(record.key)
         self._store.remove_if_empty()
 
+    def settle(self, record: PendingTransaction) -> None:
+        """Delete the record of a payment that has succeeded."""
+        if self._settled is None:
+            self.end(record)
+        else:
+            self._settled[record.key] = record
+
+    @contextmanager
+    def keeping_settled(self) -> Iterator[None]:
+        """Delete the records of successful payments only once the body has come to a result.
+
+        A command prints its result in here, or ends with a refusal of a later step. If it ends in
+        any other way, its user knows of no payment, and repeats it.
+        """
+        settled: dict[str, PendingTransaction] = {}
+        outer, self._settled = self._settled, settled
+        finish = self.release
+        try:
+            yield
+            finish = self.settle
+        except RefusedByNode:
+            finish = self.settle
+            raise
+        finally:
+            self._settled = outer
+            for record in settled.values():
+                finish(record)
+
     def end_of(self, tx: bytes) -> None:
-        """Delete the record of the transaction with this hash."""
+        """Delete the record of the transaction with this hash, which has succeeded."""
         with suppress(RecordUnusable):  # a payment that has succeeded must not look failed
             for record in self._all():
                 if tx in record.hashes:
-                    self.end(record)
+                    self.settle(record)
 
     def _hold(self, record: PendingTransaction) -> bool:
         self._kept[record.key] = record
@@ -205,7 +234,9 @@ class LockedTransactions(PendingTransactions):
         _write(self._store, record, [record.signed[0], *newest])
 
     def release(self, record: PendingTransaction) -> None:
-        """Unlock a record for the next call for the same payment."""
+        """Unlock a record for the next call for the same payment, unless it is still in use."""
+        if self._kept.get(record.key, record) is not record or record.key in (self._settled or ()):
+            return
         super().release(record)
         self._kept.pop(record.key, None)
         if lock := self._locks.pop(record.key, None):

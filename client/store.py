@@ -15,6 +15,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from shutil import rmtree
 from tempfile import mkdtemp
+from threading import Lock
 from typing import Final, Literal, Self
 from weakref import finalize
 
@@ -30,6 +31,7 @@ COUNTER_LOCKED_S_MAX: Final = 10.0  # while another program changes a counter; t
 LOCK_POLL_S: Final = 0.05
 _COUNTER_POLL_S: Final = 0.002
 _COUNTER_BYTES: Final = 8
+_IN_MEMORY: Final = Lock()  # for the counters of wallets without a file, which threads may share
 
 StoreName = Literal["under-way", "swaps", "crosschain", "states", "sent", "connector", "networks"]
 
@@ -100,6 +102,11 @@ class RecordStore(RecordFolder):
 
         Unlike `put`, this does not wait for the disk. Errors: `in_use`.
         """
+        if self.folder is None:
+            with _IN_MEMORY:
+                number = following(int.from_bytes(self._memory.get(name, b"")))
+                self._memory[name] = number.to_bytes(_COUNTER_BYTES)
+            return number
         try:
             descriptor = create_with_folder(self.path(name), _open)
             try:

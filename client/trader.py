@@ -27,6 +27,7 @@ from outcry.client import files
 from outcry.client._owner import Owner
 from outcry.client.aliases import TraderAliases
 from outcry.client.background import beside, shielded_beside
+from outcry.client.envelopes.intents import Intent
 from outcry.client.envelopes.joiner import Joiner
 from outcry.client.envelopes.joining import JOIN_S, JOIN_S_MAX
 from outcry.client.envelopes.proofs import Proofs
@@ -43,9 +44,9 @@ from outcry.client.orders.cancelling import cancel_current
 from outcry.client.orders.hiding import check_order, commit_to, hide, send_reveal, wait_closed
 from outcry.client.orders.keys import Keys
 from outcry.client.orders.offers import Offers
-from outcry.client.orders.outcomes import Outcomes
 from outcry.client.orders.renewal import Renewal
 from outcry.client.orders.switch import keep_alive
+from outcry.client.payments import Unconfirmed
 from outcry.client.pinning.network import NetworkPin
 from outcry.client.prices.limits import Limits
 from outcry.client.talk import AllSaid, room_name, sign_talk
@@ -83,7 +84,7 @@ class TraderStatistics:
     nonce_collisions: int
 
 
-class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys, AcceptingTerms):
+class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms):
     """A client that signs with a wallet, and also has every `Viewer` method.
 
     Create one with `connect`. It acts for the account at `address`, which is the wallet's main
@@ -119,7 +120,8 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys, Acce
         self._number = 0
         self._is_insisting = False
         self._renewal = Renewal()
-        self._joiner: Joiner | None = None
+        self._joiner = None
+        self._unconfirmed = Unconfirmed(wallet)
 
     @classmethod
     @asynccontextmanager
@@ -146,7 +148,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys, Acce
         Without `evm`, the endpoints in `evm_if_needed` answer `is_development`, and nothing else.
 
         If the network is busy, an order is retried for `busy_s` seconds, and `on_busy` is called on
-        each retry. After that, `RefusedByNode` is raised and the order will not be executed.
+        each retry. After that, `RefusedByNode` is raised.
 
         If the network runs a protocol version with a known vulnerability that allows theft, a
         warning is logged or passed to `on_unsafe`. This happens on connecting, and again before the
@@ -180,6 +182,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys, Acce
                 trader._pin.endpoints = endpoints or evm_if_needed
                 trader._terms.approve = approve_terms
                 await trader.learn_markets(status)
+                stack.enter_context(trader._unconfirmed.closing())
                 if join:
                     await stack.enter_async_context(trader._joining(join_s))
                 yield trader
@@ -417,7 +420,9 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys, Acce
             return done.height or 0
 
         await cancel_nothing(0)  # now earlier calls have their nonces, and ours are up to date
-        self._submitter.nonces.fence()  # the next nonce pushes all earlier ones out of the window
+        await (
+            self._submitter.nonces.fence()
+        )  # the next one pushes all earlier ones out of the window
         for number, market in self._known.spot_markets().items():
             if market.rules.reveal_ms:  # its actions can wait for an auction after their turn
                 await cancel_nothing(number)
@@ -436,22 +441,35 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys, Acce
         action does not affect the others, unless the envelope contains `Together`. Each market
         order is signed with a limit; see `worst_price`.
 
-        Errors: `MalformedEnvelope`, `RefusedByNode`, `NodeUnreachable` and `NotSent` mean that
-        nothing was executed. After `OutcomeUnknown` or `ReceiptInvalid`, the envelope may still be
-        executed.
+        All signatures for this call have one nonce, so it is executed at most once. A second call
+        is a second intent; use `once` if you need to retry safely.
+
+        Errors: after `MalformedEnvelope` and `NotSent`, nothing was sent. `RefusedByNode` and
+        `NodeUnreachable` mean that nothing was executed, if the node is honest. After
+        `OutcomeUnknown` or `ReceiptInvalid`, the envelope may still be executed.
         """
         if self._is_insisting:
             return await self.insist(actions)
-        await self._terms.check(actions)  # before a limit is shown in them, or calls are joined
-        actions = await self._limits.limited(actions)
+        if self._command is not None:
+            return await self._send_noted(actions, self._command[0])
+        actions = await self._prepared(actions)
         if self._joiner is None:
             return await self._send_envelope(actions, lifetime_blocks)
         return await self._joiner.submit(
             self.address, actions, lifetime_blocks, self._send_envelope
         )
 
-    async def _send_envelope(self, actions: Sequence[Action], lifetime_blocks: int) -> Submission:
-        return await self._renewing(partial(self._submitter.submit, actions, lifetime_blocks))
+    async def _prepared(self, actions: Sequence[Action]) -> Sequence[Action]:
+        await self._terms.check(actions)  # before a limit is shown in them, or calls are joined
+        return await self._limits.limited(actions)
+
+    async def _send_envelope(
+        self, actions: Sequence[Action], lifetime_blocks: int, refused: bytes = b""
+    ) -> Submission:
+        earlier = self._submitter.lately.find(refused)
+        intent = Intent(self._submitter, tuple(actions), lifetime_blocks)
+        intent.nonce = None if earlier is None else earlier.nonce
+        return await self._renewing(partial(self._submitter.submit, intent))
 
     async def _bond_witnesses(self, account: bytes) -> set[str]:
         return {node for one in self._namespaces() for node in await one._bond_witnesses(account)}
@@ -460,7 +478,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes, Keys, Acce
         self, actions: Sequence[Action], *, lifetime_blocks: int = LIFETIME_BLOCKS
     ) -> bytes:
         """Sign an envelope with the next nonce, and return its bytes for `send_many`."""
-        return await self._submitter.sign(await self._limits.limited(actions), lifetime_blocks)
+        return await self._submitter.sign(await self._prepared(actions), lifetime_blocks)
 
     async def send_many(self, wires: Sequence[bytes]) -> list[Submission | RefusedByNode]:
         """Send signed envelopes in as few requests as possible, and return a result for each.

@@ -20,6 +20,7 @@ from outcry.cli.options import (
 )
 from outcry.cli.other_balances import money_elsewhere, remark_fields
 from outcry.cli.output import instant, print_json, print_table, progress, say, waiting_may_end
+from outcry.cli.payments import payment
 from outcry.cli.routing import addresses
 from outcry.cli.wallet.api_key import api_key
 from outcry.cli.wallet.files import import_key, new, new_key, recover, show
@@ -162,6 +163,7 @@ async def _balances(
     epilog="Example: outcry wallet deposit 1000 USD --evm http://127.0.0.1:8545\n\n"
     "From another chain: outcry wallet deposit 100 USDC --from-chain solana",
 )
+@payment
 def deposit(
     options: TransferOptions,
     amount: Annotated[
@@ -215,8 +217,9 @@ def deposit(
             result["credited"] = True
             if options.account == MAIN_ACCOUNT and held.key(opened.trading.public) is None:
                 try:
-                    await finish(trader, await trader.authorize(), wait=True)
-                    result["authorized"] = "0x" + opened.trading.public.hex()
+                    if sent := await trader.authorize_if_new():
+                        await finish(trader, sent, wait=True)
+                        result["authorized"] = "0x" + opened.trading.public.hex()
                 except ClientFault as fault:  # the deposit is made, and must not be repeated
                     say(
                         f"the trading key was not authorized ({fault.code}: {fault}); "

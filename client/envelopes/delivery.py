@@ -148,6 +148,11 @@ class Delivery:
             answer.repeated
         )
 
+    async def views(self, identity: bytes) -> list[EnvelopeView]:
+        """An envelope's status, as each node that knows it shows it."""
+        views = await self._nodes.get_each(envelope_path(identity), EnvelopeView)
+        return [view for view in views.values() if view.id == "0x" + identity.hex()]
+
     async def _find(self, identity: bytes, last_valid: int, reason: str) -> Submission:
         """Ask what became of an envelope that may have arrived. Errors: `OutcomeUnknown`."""
         with trio.move_on_after(FIND_DEADLINE_S):

@@ -15,8 +15,9 @@ from outcry.exchange.types.actions import Action, Fence
 
 WAIT_S_MAX = 10.0  # a call that has waited longer is refused with E866, unless it only cancels
 
-Send = Callable[[Sequence[Action], int], Awaitable[Submission]]
-"""Has actions accepted in one envelope with the given lifetime."""
+Send = Callable[[Sequence[Action], int, bytes], Awaitable[Submission]]
+"""Has actions accepted in one envelope with the given lifetime. If it is given the id of a refused
+envelope, it takes that one's nonce."""
 
 _CLOSED = "the connection was closed"
 _FENCED = "a fence has overtaken it"
@@ -50,10 +51,17 @@ class Joiner:
         self._is_closed = False
 
     async def submit(
-        self, account: bytes, actions: Sequence[Action], lifetime_blocks: int, send: Send
+        self,
+        account: bytes,
+        actions: Sequence[Action],
+        lifetime_blocks: int,
+        send: Send,
+        *,
+        alone: bool = False,
     ) -> Submission:
         """Have actions accepted. If the caller is cancelled while they wait, they are not sent.
 
+        They keep their turn but share no envelope if they travel `alone`.
         Errors: `MalformedEnvelope`, `NotSent`, and those of `send` for the whole envelope.
         """
         await trio.lowlevel.checkpoint_if_cancelled()
@@ -63,6 +71,7 @@ class Joiner:
         if Fence in map(type, actions):
             self._drop(lambda call: call.is_joinable and not call.is_cancel, _FENCED)
         caller = _Caller(account, actions, lifetime_blocks, send)
+        caller.is_joinable &= not alone
         self._queue.add(caller)
         if (due_s := self._queue.due_s()) < self._pause.deadline:
             self._pause.deadline = due_s
@@ -92,11 +101,13 @@ class Joiner:
             for call in calls:
                 call.finish(Unanswered(_CLOSED))
 
-    async def _send(self, calls: list[_Caller]) -> None:
+    async def _send(self, calls: list[_Caller], refused: bytes = b"") -> None:
         actions = tuple(action for call in calls for action in call.actions)
         try:
-            sent = await calls[0].send(actions, calls[0].lifetime_blocks)
+            sent = await calls[0].send(actions, calls[0].lifetime_blocks, refused)
         except OutcomeUnknown as fault:
+            if len(calls) == 1:
+                calls[0].finish(fault)
             for call, part in _parts(calls, actions, Submission(fault.envelope, 0, None)):
                 own = OutcomeUnknown(fault.envelope, fault.reason)
                 own.sent = part
@@ -109,10 +120,10 @@ class Joiner:
 
     async def _fail(self, calls: list[_Caller], error: Exception) -> None:
         """Give all callers an error. But calls that could be taken unsealed are sent again."""
-        if isinstance(error, RefusedByNode) and error.code in ONLY_UNSEALED and not error.repeated:
+        if isinstance(error, RefusedByNode) and error.code in ONLY_UNSEALED and error.envelope:
             exits = [call for call in calls if not any(map(self._needs_seal, call.actions))]
             if 0 < len(exits) < len(calls):
-                await self._send(exits)
+                await self._send(exits, error.envelope)
         for call in calls:
             call.finish(error)
 
@@ -132,6 +143,6 @@ def _parts(
 ) -> Iterator[tuple[_Caller, Submission]]:
     first, joined = 0, actions if len(calls) > 1 else ()
     for call in calls:
-        fields = whole.id, whole.last_valid, whole.receipt, len(call.actions)
+        fields = whole.id, whole.last_valid, whole.receipt, len(call.actions), whole.begun_ms
         yield call, Submission(*fields, first=first, joined=joined)
         first += len(call.actions)

@@ -1,100 +1,93 @@
-"""Allocates nonces when many envelopes of one key are in flight at once.
+"""Allocates the nonces of one trading key, for all programs that sign with it.
 
-    nonces = Nonces()
-    nonces.learn(account.next)      # what the exchange says; never goes back
-    nonce = nonces.take()
+    nonces = Nonces(wallet, name)
+    nonces.learn(account.next)      # what the exchange says
+    nonce = await nonces.take()
 
-The exchange keeps a window per key, so envelopes may arrive in any order. Several programs may sign
-with one wallet, and know nothing of each other. They share the numbers by a rule:
+The exchange keeps a window per key, so envelopes may arrive in any order. Programs that share a
+wallet's file draw from one locked counter beside it, so they never take the same number.
 
-- The first few envelopes of a program take *brief* numbers, each the last of sixteen. A program
-  that goes on leaves those out, so a command takes no number away from the bot beside it.
-- Then a program counts on, one by one.
-- If a number turns out to be taken, another program counts on as well. From then on each takes
-  every fourth number, beginning by chance.
+A copy of the wallet on another machine has a counter of its own. So that a command there does not
+disturb a bot here, the first few envelopes of each program take *brief* numbers, each the last of
+sixteen, which a program that goes on leaves out. Two bots that share no file need a key each.
 
 Numbers that were handed out are not used again, even when an envelope was refused: the gap is
 harmless.
 """
 
-import secrets
+from functools import partial
+from typing import Final
 
-BRIEF_ITEMS_MAX = 4  # a program's first envelopes; later ones count on
-BRIEF_EVERY = 16  # the last of every N numbers is brief
-BRIEF_CHOICES = 4  # one of the next N brief numbers, by chance; twice as many per collision
-DOUBLINGS_ITEMS_MAX = 3  # so the exchange's window has room for what others have under way
-LANES = 4  # programs that can count on side by side; more sign again now and then
-FENCE_NONCES = 10_000  # a fence stands so far ahead: a program that is gone may have signed as many
+from outcry.client.faults import AlreadyRunning, RecordUnusable
+from outcry.client.wallet import Wallet
+from outcry.exchange.money.nonces import NONCES_AHEAD_MAX
+
+BRIEF_ITEMS_MAX: Final = 4  # a program's first envelopes; later ones count on
+BRIEF_EVERY: Final = 16  # the last of every N numbers is brief
+FENCE_NONCES: Final = 10_000  # a fence stands so far ahead of what other machines may have signed
+COUNT_MAX: Final = 1 << 62  # a node's higher count is not believed
 
 
 class Nonces:
-    """The nonce counter of one trading key in this process."""
+    """One program's access to the nonce counter with this `name` in a wallet's records."""
 
-    def __init__(self) -> None:
-        self._next: int | None = None
-        self._next_brief = 0
-        self._briefly = 0
-        self._lane: int | None = None
-        self._collisions = 0
-        self._fence = 0
+    def __init__(self, wallet: Wallet, name: str) -> None:
+        self._wallet, self._name = wallet, f"{name}.nonce"
+        self._counted = 0
+        self._next = 0
+        self._brief_left = BRIEF_ITEMS_MAX
+        self._is_in_doubt = True  # whether a false count may have moved the counter
+        self._has_rival = False
+        self.collisions = 0
 
     @property
-    def is_known(self) -> bool:
-        """Whether the exchange's count was learned."""
-        return self._next is not None
+    def is_brief(self) -> bool:
+        """Whether the next number is a brief one, for which the exchange's count has to be new."""
+        return self._brief_left > 0
 
     @property
     def is_shared(self) -> bool:
-        """Whether another program counts on with this key; what it uses has to be learned."""
-        return self._lane is not None
+        """Whether a program with another counter may use this key, as only the exchange tells."""
+        return self._has_rival or self._wallet.path is None
 
-    @property
-    def collisions(self) -> int:
-        """How often a nonce turned out to be taken."""
-        return self._collisions
+    def learn(self, counted: int) -> None:
+        """The exchange has used no nonce from `counted` on."""
+        self._counted = min(counted, COUNT_MAX)
 
-    def learn(self, lowest: int) -> None:
-        """The exchange has used everything it counts below `lowest`."""
-        self._next = lowest if self._next is None else max(self._next, lowest)
+    async def take(self, ahead: int = 0) -> int:
+        """A nonce that no program with this counter has taken, after leaving out `ahead`."""
+        following = partial(self._following, ahead)
+        try:
+            return await self._wallet.store("networks").advance(self._name, following) - 1
+        except (RecordUnusable, AlreadyRunning):  # a wallet in a read-only folder can still trade
+            return following(0) - 1
 
-    def take(self) -> int:
-        """A nonce that this process never used. `learn` must have been called."""
-        if self._next is None:
-            raise RuntimeError("the exchange's count is not known yet")
-        if self._briefly < BRIEF_ITEMS_MAX:
-            self._briefly += 1
-            return self._take_brief(self._next)
-        nonce = self._next
-        while _is_brief(nonce) or self._lane not in (None, nonce % LANES):
-            nonce += 1
-        self._next = nonce + 1
-        return nonce
-
-    def fence(self) -> int:
-        """The nonce for a fence: above all that this process took, and what others may have."""
-        self._fence = max(self.take(), self._next_brief) + FENCE_NONCES
-        self.learn(self._fence + 1)
-        return self._fence
+    async def fence(self) -> int:
+        """The nonce for a fence: above all that were taken here, or may have been elsewhere."""
+        return await self.take(FENCE_NONCES)
 
     def is_fenced(self, nonce: int) -> bool:
-        """Whether an envelope with this nonce is older than a fence, and must not come back."""
-        return nonce < self._fence
+        """Whether a fence of any program has overtaken this nonce."""
+        return max(self._next, self._counted) - nonce > FENCE_NONCES // 2
 
-    def collided(self, nonce: int, lowest: int) -> None:
-        """`nonce` was taken by another program; the exchange now counts from `lowest`."""
-        self._collisions += 1
-        self.learn(lowest)
-        if _is_brief(nonce):
-            self._briefly = max(0, self._briefly - 1)
-        else:
-            self._lane = secrets.randbelow(LANES)
+    def collided(self, counted: int) -> None:
+        """A node says that a nonce was taken, and that the exchange counts from `counted`."""
+        self.collisions += 1
+        self._has_rival = self._is_in_doubt = True
+        self.learn(counted)
 
-    def _take_brief(self, lowest: int) -> int:
-        ahead = BRIEF_CHOICES << min(self._collisions, DOUBLINGS_ITEMS_MAX)
-        group = max(lowest, self._next_brief) // BRIEF_EVERY + secrets.randbelow(ahead)
-        self._next_brief = (group + 1) * BRIEF_EVERY
-        return self._next_brief - 1
-
-
-def _is_brief(nonce: int) -> bool:
-    return nonce % BRIEF_EVERY == BRIEF_EVERY - 1
+    def _following(self, ahead: int, stored: int) -> int:
+        """Take a number, given the stored counter, and return the counter's next value."""
+        lowest = max(stored, self._next)
+        if self._is_in_doubt and lowest > self._counted + NONCES_AHEAD_MAX:
+            lowest = self._counted  # the exchange would refuse all numbers from here on
+        self._has_rival |= 0 < self._next <= lowest < self._counted
+        nonce, self._is_in_doubt = max(lowest, self._counted) + ahead, False
+        to_brief = (BRIEF_EVERY - 1 - nonce) % BRIEF_EVERY
+        if self.is_brief:
+            self._brief_left -= 1
+            nonce += to_brief
+        elif not to_brief:
+            nonce += 1
+        self._next = nonce + 1
+        return self._next

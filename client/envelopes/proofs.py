@@ -63,6 +63,10 @@ class ProvenAccount:
         """The trading key `public`, if the account lists it."""
         return next((one for one in self.keys if one.key == public), None)
 
+    def units(self, token: int) -> int:
+        """Its units of a token, free or reserved."""
+        return sum(self.free[token : token + 1]) + sum(self.reserved[token : token + 1])
+
     def has_used(self, public: bytes, nonce: int) -> bool:
         """Whether a trading key's nonce is used, or too low to be used any more."""
         if (key := self.key(public)) is None:
@@ -118,6 +122,17 @@ class Proofs:
                 nodes.demote(nodes.endpoints[0])
         assert fault is not None, "there is an endpoint"
         raise fault
+
+    async def existing(self, address: bytes) -> ProvenAccount:
+        """`account`, for one that is known to exist. Errors: also `AccountUnproven` if denied."""
+        if (found := await self.account(address)) is None:
+            raise AccountUnproven(self._nodes.endpoints[0], address, "it denies the account")
+        return found
+
+    async def owner_of(self, address: bytes) -> ProvenAccount:
+        """The main account, with the keys, of an account's owner. Errors: those of `existing`."""
+        found = await self.existing(address)
+        return await self.existing(found.owner) if found.subaccount else found
 
     async def keys(self, address: bytes) -> list[KeyRecord] | None:
         """The keys of the owner of a main account. See `account`."""

@@ -1,12 +1,12 @@
-"""Signing envelopes and getting them accepted exactly once.
+"""Signing envelopes and getting them executed at most once.
 
-A refusal that is certain (nothing of the envelope can have been taken) leads to a new envelope
-where that helps: a nonce that another program took, a height that passed. After an attempt
-that may have arrived nothing is ever signed anew; the same bytes are sent again, or the nodes
-are asked what became of them. Otherwise one order could be placed twice.
+A refusal is only a node's word: it may have passed the envelope on all the same. So where another
+signature helps, such as after a height has passed, it has the same nonce. If a node says that the
+nonce is used, nothing more is signed, and the nodes are asked which envelope has used it.
 """
 
 from collections.abc import Awaitable, Callable, Sequence
+from contextlib import suppress
 from copy import copy
 from functools import cache
 from typing import TYPE_CHECKING
@@ -16,12 +16,13 @@ import trio
 from outcry import features
 from outcry.answers.accounts import KeyView
 from outcry.client import faults
-from outcry.client.envelopes.delivery import Delivery, envelope_path
+from outcry.client.envelopes.delivery import Delivery
 from outcry.client.envelopes.delivery import Submission as Submission
-from outcry.client.envelopes.nonces import FENCE_NONCES, Nonces
+from outcry.client.envelopes.intents import Intent, SentLately, read_envelope
+from outcry.client.envelopes.joining import CANCELS
+from outcry.client.envelopes.nonces import Nonces
 from outcry.client.envelopes.refusals import order_of
 from outcry.client.envelopes.sealing import Seals
-from outcry.client.envelopes.sent import Sent, SentLately
 from outcry.client.genesis import check_receivers
 from outcry.client.logs import get_logger
 from outcry.client.transport.http import BUSY, NO_ALLOWANCE, Nodes
@@ -38,6 +39,7 @@ from outcry.exchange.envelope import envelope_id, seal_envelope, sign_envelope
 from outcry.exchange.types.actions import Action, Fence, Place, Reduce, Replace
 from outcry.exchange.types.faults import MalformedEnvelope
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.sealing import Group, Sealer
 from outcry.primitives.secp256k1 import checksum_address
 
@@ -47,10 +49,11 @@ if TYPE_CHECKING:
 log = get_logger(__name__)
 
 LIFETIME_BLOCKS = 1_000  # how far ahead an envelope's last valid height lies by default
-SIGN_ATTEMPTS_MAX = 4  # certain refusals that a new nonce or height may cure, per envelope
+SIGN_ATTEMPTS_MAX = 4  # signatures for one call, after refusals that another may cure
 HEIGHT_AGE_S_MAX = 2.0  # an older height is asked for again
 VERSION_AGE_S_MAX = 30.0  # for so long the receipts of a stream tell the height instead
-COUNT_AGE_S_MAX = 2.0  # an older nonce count is fetched again, if programs share nonces
+COUNT_AGE_S_MAX = 30.0  # an older nonce count is fetched again
+SHARED_COUNT_AGE_S_MAX = 2.0  # likewise if a program with another counter may use the key
 
 EXECUTED = frozenset({"executed", "committed", "final"})  # an envelope's states after its turn
 
@@ -60,6 +63,9 @@ ONLY_UNSEALED = NO_ALLOWANCE | {NO_BOND}  # refusals after which an exit can sti
 
 _EXPIRED, _NOT_FOUND = "E103", 404
 _BAD_SEAL = "E020"
+_REJECTED = "rejected"
+_FENCED = f"a node says {NONCE_USED}: a fence has overtaken it"
+_NONCE_TAKEN = f"a node says {NONCE_USED}: its nonce is used, perhaps by another program"
 
 
 class Submitter:
@@ -81,7 +87,7 @@ class Submitter:
         self._seals = seals
         self._sealer = Sealer()
         self._bond_witnesses = bond_witnesses
-        self._key = wallet.trading
+        self._wallet, self._key = wallet, wallet.trading
         self.is_perpetual: Callable[[int], bool] = lambda _: False  # of a market's number
         self.last_valid: Callable[[Sequence[Action], int], int] = lambda _, wanted: wanted
         self.check_terms: Callable[[Sequence[Action]], Awaitable[None]] | None = None
@@ -95,7 +101,7 @@ class Submitter:
         self.time_ms = 0  # of the last status
         self._version = 1  # of the protocol, at that height
         self._version_at = float("-inf")
-        self.nonces = Nonces()
+        self.nonces = self._nonces()
         self._counted_at = float("-inf")
         self.lately = SentLately()
         self.listed: KeyView | None = None  # the key, as its account had it when asked last
@@ -104,62 +110,64 @@ class Submitter:
         self.delivery = Delivery(nodes, self._network)
         self.signed_again = 0
 
-    def acting_for(self, account: bytes, holder: bytes) -> "Submitter":
-        """A sender of envelopes of the same key for `account`; `holder` lists the key.
+    @property
+    def public(self) -> bytes:
+        """The trading key that signs."""
+        return self._key.public
 
-        If the holder is the same, the nonces are counted together, as the exchange does.
+    def acting_for(
+        self, account: bytes, holder: bytes, key: SigningKey | None = None
+    ) -> "Submitter":
+        """A sender of envelopes for `account`, with the same key or `key`, which `holder` lists.
+
+        If key and holder are the same, the nonces are counted together, as the exchange does.
         """
         other = copy(self)
-        other._account = account
+        other._account, other.holder, other._key = account, holder, key or self._key
         other._sealer = Sealer()
         other.delivery = Delivery(self._nodes, self._network)
         other.signed_again = 0
-        if holder != self.holder:
-            other.holder, other.nonces, other._learning = holder, Nonces(), trio.Lock()
-            other._counted_at = float("-inf")
+        if (holder, other.public) != (self.holder, self.public):
+            other.nonces, other._learning = other._nonces(), trio.Lock()
+            other._counted_at, other.listed = float("-inf"), None
         return other
 
-    async def submit(
-        self,
-        actions: Sequence[Action],
-        lifetime_blocks: int,
-        instead_of: Sent | None = None,
-        on_signed: Callable[[bytes, int, int], None] = lambda *_: None,
-    ) -> Submission:
-        """Sign one envelope with these actions and have it accepted.
+    def _nonces(self) -> Nonces:
+        return Nonces(
+            self._wallet, f"{self._network.hex()}/{self.holder.hex()}-{self.public.hex()}"
+        )
+
+    async def submit(self, intent: Intent) -> Submission:
+        """Sign an envelope for an intent, with its nonce if it has one, and have it accepted.
 
         An account that has not as much free as a seal may cost still has to get out of its orders:
         what places none, or only closes a position, is sent open then, but not on the word of one
         node where there are others. So are the cancellations and exits of an overdrawn owner.
-        It takes the place of `instead_of`, which can have no effect any more. `on_signed` gets each
-        envelope with its nonce and last valid height, before it is sent.
         Errors: `MalformedEnvelope`, `RefusedByNode`, `NodeUnreachable`, `OutcomeUnknown`,
             `ReceiptInvalid`.
         """
-        if self.check_terms is not None:
-            await self.check_terms(actions)
-        attempt, seals, curable = 0, self._seals, {NONCE_USED, _EXPIRED, _BAD_SEAL}
+        actions, attempt, seals, curable = intent.actions, 0, self._seals, {_EXPIRED, _BAD_SEAL}
         refusing: set[str] = set()  # the nodes that would take it only without a seal
         if not any(map(self.needs_seal, actions)):
             curable |= ONLY_UNSEALED if are_exits(actions) else {NO_BOND}
         while True:
             attempt += 1
-            nonce = await self._nonce(actions)
-            last_valid = self.last_valid(actions, await self.height() + lifetime_blocks)
-            group = await self._group(actions, seals)
+            wire, last_valid, group = await self._sign_for(intent, seals)
             if group is None:
                 curable -= NO_ALLOWANCE
-            wire = self._sign(nonce, last_valid, actions, group)
-            self._note(wire, actions, lifetime_blocks, nonce, instead_of)
-            on_signed(wire, nonce, last_valid)
             try:
                 sent = await self.deliver(wire, last_valid, BUSY - curable)
                 return Submission(sent.id, sent.last_valid, sent.receipt, len(actions))
             except faults.RefusedByNode as fault:
+                fault.envelope = intent.current
+                is_taken = fault.code == NONCE_USED
+                if (is_taken or len(intent.wires) > 1) and (found := await self.find(intent)):
+                    return found
                 if fault.code == _BAD_SEAL and seals is not None and group is not None:
                     seals.forget(group)
-                is_final = fault.code not in curable or fault.repeated
-                if is_final or attempt >= SIGN_ATTEMPTS_MAX:
+                if is_taken:
+                    await self._leave_nonce(intent)
+                elif fault.code not in curable or attempt >= SIGN_ATTEMPTS_MAX:
                     raise
                 if fault.code in ONLY_UNSEALED:
                     refusing.add(fault.endpoint)
@@ -167,13 +175,46 @@ class Submitter:
                         seals = None
                     else:
                         self._nodes.demote(fault.endpoint)
-                if fault.code == NONCE_USED:
-                    self.nonces.collided(nonce, await self._counted())
-                if self.nonces.is_fenced(nonce):  # asked last: the next one is taken at once
+                if intent.nonce is not None and self.nonces.is_fenced(intent.nonce):
                     raise
-                log.info("signing_again", code=fault.code, nonce=nonce)
+                log.info("signing_again", code=fault.code, nonce=intent.nonce)
                 self.signed_again += 1
                 self._height_at = float("-inf")
+
+    async def find(self, intent: Intent) -> Submission | None:
+        """The envelope of an intent that any node shows as executed, or else as under way."""
+        identity, found = await self.status_of(intent)
+        if found is None:
+            return None
+        intent.current = identity
+        last_valid = read_envelope(intent.wires[identity]).last_valid
+        return Submission(identity, last_valid, None, len(intent.actions))
+
+    async def status_of(self, intent: Intent) -> tuple[bytes, EnvelopeView | None]:
+        """The id of the envelope that `find` gives, and its status; None if there is none."""
+        best: tuple[bytes, EnvelopeView | None] = intent.current, None
+        for identity in list(intent.wires):
+            for view in await self.delivery.views(identity):
+                if view.state in EXECUTED:
+                    return identity, view
+                if view.state != _REJECTED:
+                    best = identity, view
+        return best
+
+    async def _leave_nonce(self, intent: Intent) -> None:
+        """Let an intent that only cancels take a new nonce, because a node calls its own used.
+
+        Errors: `OutcomeUnknown` for any other intent, and if a fence has overtaken this one.
+        """
+        with suppress(faults.ClientFault):
+            self.nonces.collided(await self._counted())
+        only_cancels = CANCELS.issuperset(map(type, intent.actions))
+        is_worn = len(intent.wires) >= SIGN_ATTEMPTS_MAX
+        if intent.nonce is not None and self.nonces.is_fenced(intent.nonce):
+            raise faults.OutcomeUnknown(intent.current, _FENCED)
+        if intent.nonce is None or is_worn or not only_cancels:
+            raise faults.OutcomeUnknown(intent.current, _NONCE_TAKEN)
+        intent.nonce = None
 
     def needs_seal(self, action: Action) -> bool:
         """Whether it places an order that exits no position, or its feature asks for a seal."""
@@ -187,81 +228,53 @@ class Submitter:
 
     async def sign(self, actions: Sequence[Action], lifetime_blocks: int) -> bytes:
         """An envelope's wire bytes with the next nonce, not sent."""
-        if self.check_terms is not None:
-            await self.check_terms(actions)
-        nonce = await self._nonce(actions)
-        last_valid = self.last_valid(actions, await self.height() + lifetime_blocks)
+        wire, *_ = await self._sign_for(Intent(self, tuple(actions), lifetime_blocks), self._seals)
         await trio.lowlevel.checkpoint()  # a caller may sign thousands in a row
-        group = await self._group(actions, self._seals)
-        wire = self._sign(nonce, last_valid, actions, group)
-        self._note(wire, actions, lifetime_blocks, nonce)
         return wire
 
-    def _note(
-        self,
-        wire: bytes,
-        actions: Sequence[Action],
-        lifetime_blocks: int,
-        nonce: int,
-        instead_of: Sent | None = None,
-    ) -> None:
-        sent = Sent(self, wire, tuple(actions), lifetime_blocks, nonce)
-        self.lately.note(envelope_id(wire, self._network), sent, instead_of)
+    async def _sign_for(
+        self, intent: Intent, seals: Seals | None
+    ) -> tuple[bytes, int, Group | None]:
+        """Sign and note an envelope. Returns it, its last valid height and its seal's group."""
+        if self.check_terms is not None:
+            await self.check_terms(intent.actions)
+        if intent.nonce is None:
+            intent.nonce = await self._nonce(intent.actions)
+        last_valid = self.last_valid(intent.actions, await self.height() + intent.lifetime_blocks)
+        group = await self._group(intent.actions, seals)
+        wire = self._sign(intent.nonce, last_valid, intent.actions, group)
+        if intent.on_signed is not None:
+            intent.on_signed(wire)
+        self.lately.note(intent, envelope_id(wire, self._network), wire)
+        return wire, last_valid, group
 
     async def spread(self, identity: bytes) -> None:
         """Give all nodes an envelope that was sent here: the one that took it may hang since, or
         have started again without it."""
-        sent = self.lately.find(identity)
-        if sent is not None:
-            await self._nodes.post_each("/v1/envelopes", {"envelope": "0x" + sent.wire.hex()})
+        intent = self.lately.find(identity)
+        if intent is not None:
+            body = {"envelope": "0x" + intent.wires[identity].hex()}
+            await self._nodes.post_each("/v1/envelopes", body)
 
-    async def sign_again(self, identity: bytes) -> bytes | None:
-        """The envelope in place of one that was refused for its nonce when its turn came.
+    async def sign_again(self, intent: Intent, refused: bytes) -> None:
+        """Replace an envelope whose nonce, as a node says, was used when its turn came.
 
-        None if there is to be none: no trading key signed it here, or a fence has overtaken it. Nor
-        is one signed on the word of a single node, if another one knows that it was executed.
-        Errors: those of `submit`.
+        Errors: `OutcomeUnknown` unless the intent only cancels; those of `submit`.
         """
-        sent = self.lately.find(identity)
-        if sent is None or sent.nonce is None:
-            return None
-        async with sent.signing_again:
-            if sent.refusal is not None:
-                raise sent.refusal
-            if sent.successor:
-                return sent.successor
-            counted = await sent.by._counted()
-            is_fenced = counted - sent.nonce > FENCE_NONCES // 2  # by whatever program
-            if is_fenced or await self._is_executed(identity):
-                return None
-            sent.by.nonces.collided(sent.nonce, counted)
-            sent.by.signed_again += 1
-            log.info("signing_again", code=NONCE_USED, nonce=sent.nonce)
-            try:
-                return (await sent.by.submit(sent.actions, sent.lifetime_blocks, sent)).id
-            except faults.RefusedByNode as fault:
-                sent.successor = b""  # there is none, for certain
-                if self.pipeline is not None:  # no joined call may send what another has given up
-                    sent.refusal = fault
-                raise
-            except faults.NodeUnreachable as fault:
-                if self.pipeline is not None:
-                    sent.successor, sent.refusal = b"", fault
-                raise
-
-    async def _is_executed(self, identity: bytes) -> bool:
-        views = await self._nodes.get_each(envelope_path(identity), EnvelopeView)
-        return any(found.state in EXECUTED for found in views.values())
+        async with intent.signing_again:
+            if intent.current == refused:  # else another task has replaced it
+                await self._leave_nonce(intent)
+                log.info("signing_again", code=NONCE_USED)
+                self.signed_again += 1
+                await self.submit(intent)
 
     async def _nonce(self, actions: Sequence[Action]) -> int:
         """The next nonce, taken before anything else is asked: a later fence is to be above it."""
-        if not self.nonces.is_known or (
-            self.nonces.is_shared and trio.current_time() - self._counted_at > COUNT_AGE_S_MAX
-        ):
+        nonces = self.nonces
+        age_s_max = SHARED_COUNT_AGE_S_MAX if nonces.is_shared else COUNT_AGE_S_MAX
+        if nonces.is_brief or trio.current_time() - self._counted_at > age_s_max:
             await self._learn()
-        if Fence in map(type, actions):
-            return self.nonces.fence()
-        return self.nonces.take()
+        return await (nonces.fence() if Fence in map(type, actions) else nonces.take())
 
     async def deliver(
         self, wire: bytes, last_valid: int, waits_for: frozenset[str] = BUSY
@@ -325,7 +338,11 @@ class Submitter:
         requested_at = trio.current_time()
         async with self._learning:
             if self._counted_at < requested_at:
-                self.nonces.learn(await self._counted())
+                try:
+                    self.nonces.learn(await self._counted())
+                except faults.ClientFault:
+                    if self._counted_at == float("-inf"):  # else an old count has to do
+                        raise
                 self._counted_at = trio.current_time()
 
     async def _counted(self) -> int:

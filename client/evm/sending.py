@@ -120,7 +120,7 @@ class Sending(SendingAccount):
 
     def end(self, done: Done) -> None:
         """The caller knows the outcome: forget the note."""
-        self._notes.end(done.note)
+        self._notes.settle(done.note)
 
     def release(self, done: Done) -> None:
         """Keep the note, so that the next call for the same finds the outcome once more."""

@@ -1,22 +1,20 @@
 """Authorizes trading keys, and signs in at nodes with them."""
 
-import time
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
+from copy import copy
+from typing import Self
 
 from outcry.answers.sign_in import AccessToken
-from outcry.client.amounts import milliseconds
-from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission
-from outcry.client.faults import AmountOffGrid, NodeMisbehaved
-from outcry.client.orders.renewal import Renewing
+from outcry.client.envelopes.joiner import Joiner
+from outcry.client.envelopes.proofs import ProvenAccount
+from outcry.client.envelopes.submission import Submission
+from outcry.client.orders.renewal import Authorization, Renewing
 from outcry.client.transport.sign_in import SignIn
 from outcry.client.wallet import AUTHORIZED_S, SCOPE_DEFAULT
-from outcry.exchange.envelope import NOBODY, Scope, sign_authorization
-from outcry.primitives.codec import AMOUNT_MAX
-from outcry.primitives.text.wording import duration_text
-
-SEQUENCE_AHEAD_NS_MAX = 86_400 * 10**9  # of the clock; a higher sequence is not believed (E443):
-#                                         before version 6 the highest one locks an account's keys
+from outcry.exchange.envelope import NOBODY, Scope
+from outcry.exchange.types.faults import KeyNotAuthorized
+from outcry.primitives.ed25519 import SigningKey
 
 
 class Keys(Renewing):
@@ -24,6 +22,7 @@ class Keys(Renewing):
 
     address: bytes
     _number: int
+    _joiner: Joiner | None
 
     async def authorize(
         self,
@@ -38,26 +37,56 @@ class Keys(Renewing):
         A scope of 0 revokes the key. The authorization covers all of the wallet's accounts, or only
         the subaccount if this trader acts for one. If someone else holds the key, pass their
         address as `broker`.
+
+        If this takes a right away, `confirm` returns only once a signed state shows that.
         """
-        status = await self.status()
-        account = await self.account(self.wallet.account)
-        if account.authorization_sequence > time.time_ns() + SEQUENCE_AHEAD_NS_MAX:
-            raise NodeMisbehaved(self._nodes.endpoints[0], "too high a sequence of authorizations")
-        expires_ms = status.time_ms + milliseconds(valid_s)
-        if not 0 <= expires_ms <= AMOUNT_MAX:
-            most = duration_text(AMOUNT_MAX - status.time_ms)
-            raise AmountOffGrid(f"no key can be valid for that time; give 0 to {most}")
-        wire = sign_authorization(
-            self.wallet.evm,
-            self.genesis.domain(),
-            self.wallet.trading.public if key is None else key,
-            scope,
-            expires_ms,
-            account.authorization_sequence + 1,
-            subaccount=self._number,
-            broker=broker,
-        )
-        return await self._submitter.deliver(wire, status.height + LIFETIME_BLOCKS)
+        public = self.wallet.trading.public if key is None else key
+        told, sequence = await self.account(self.wallet.account), self._grants.sequence
+        if told.authorization_sequence > sequence:  # with a false one, this could undo later ones
+            sequence = max(sequence, (await self._proofs.existing(self.wallet.account)).sequence)
+        listed = told.key(public)
+        before = (self._grants.scope_of(public) or 0) | (listed.scope if listed else 0)
+
+        def is_shown_by(owner: ProvenAccount) -> bool:
+            now = owner.key(public)
+            return owner.sequence > sequence and not (now is not None and now.scope & ~int(scope))
+
+        wanted = Authorization(sequence, scope, self._number)
+        sent = await self._grant(public, wanted, valid_s, broker)
+        if (not scope or before & ~int(scope)) and (intent := self._submitter.lately.find(sent.id)):
+            intent.is_shown_by = is_shown_by
+        return sent
+
+    async def authorize_if_new(self) -> Submission | None:
+        """Authorize the wallet's trading key if the account has never had it, or return None.
+
+        Unlike `authorize`, this never restores a key that was revoked, or widens its scope.
+        """
+        if (await self.account(self.wallet.account)).key(self.wallet.trading.public) is not None:
+            return None
+        held = await self._own_authorization()
+        if held.expires_ms or held.scope == 0:
+            return None
+        wanted = held._replace(scope=held.scope or SCOPE_DEFAULT)
+        return await self._grant(self.wallet.trading.public, wanted, AUTHORIZED_S)
+
+    async def _widen(self, more: Scope, valid_s: float) -> Submission:
+        """Add to the scope of the wallet's trading key. Errors: `KeyNotAuthorized` if revoked."""
+        held = await self._own_authorization()
+        if held.scope == 0:
+            raise KeyNotAuthorized(
+                "the wallet's trading key was revoked; make another with outcry wallet new-key, "
+                "and then run outcry wallet authorize"
+            )
+        wanted = held._replace(scope=(held.scope or SCOPE_DEFAULT) | more)
+        return await self._grant(self.wallet.trading.public, wanted, valid_s)
+
+    def _signing_with(self, key: SigningKey) -> Self:
+        """Return a trader for the same account whose envelopes another key of the owner signs."""
+        other = copy(self)
+        other._submitter = self._submitter.acting_for(self.address, self._submitter.holder, key)
+        other._joiner = None
+        return other
 
     @asynccontextmanager
     async def signed_in(self) -> AsyncIterator[None]:

@@ -6,7 +6,7 @@ outcome still stands: no fault of that question takes its place.
 
 import math
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import partial
 
@@ -14,7 +14,9 @@ import trio
 
 from outcry.client import faults
 from outcry.client.envelopes.ids import envelope_id
+from outcry.client.envelopes.intents import Intent
 from outcry.client.envelopes.meanings import reason
+from outcry.client.envelopes.proofs import ProvenAccount
 from outcry.client.envelopes.refusals import (
     FUNDS,
     KEY,
@@ -48,6 +50,7 @@ log = get_logger(__name__)
 EXECUTED_DEADLINE_S = 30.0  # then `NotExecuted`
 HEARD_DEADLINE_S = 600.0  # the deadline for what has to become old on the EVM chain first
 SPREAD_AFTER_S = 5.0  # without an outcome: all nodes are given the envelope, again and again
+PROOF_ATTEMPTS_MAX = 3  # requests for a proof of a payment or a revocation; then `OutcomeUnknown`
 EXPLAINED_DEADLINE_S = 5.0  # to look up why an action was rejected; then its code has to do
 
 _REJECTED = "rejected"
@@ -128,8 +131,11 @@ class Outcomes(Renewing):
     ) -> EnvelopeView:
         """Wait until an envelope has been executed, even if some of its actions were rejected.
 
-        Errors: `RefusedByNode` if the whole envelope was rejected; `NotExecuted` after `deadline_s`
-        seconds, which defaults to 30, or to 600 for a trader from `through_vault`.
+        A payment to somebody else, or a revocation, counts only once a signed state shows it.
+
+        Errors: `RefusedByNode` if the whole envelope was rejected; `OutcomeUnknown` if a node says
+        that its nonce is used, or lacks that proof; `NotExecuted` after `deadline_s` seconds, which
+        defaults to 30, or to 600 for a trader from `through_vault`.
         """
         return own_status(identity, await self._executed(identity, deadline_s))
 
@@ -139,26 +145,61 @@ class Outcomes(Renewing):
         """`wait_executed`, with the status of the whole envelope."""
         usual_s = HEARD_DEADLINE_S if self._is_insisting else EXECUTED_DEADLINE_S
         until = trio.current_time() + (usual_s if deadline_s is None else deadline_s)
-        identity = _id_of(given)
+        intent = self._intent_of(given)
+        try:
+            if intent is None:
+                return self._accepted(await self._ended(_id_of(given), until), None)
+            found = self._accepted(await self._turn_of(intent, until), intent)
+            if intent.is_shown_by is not None and not found.rejections:
+                await self._prove(intent, intent.is_shown_by)
+                intent.is_shown_by = None
+        except (faults.NotExecuted, faults.OutcomeUnknown) as fault:
+            fault.sent = given if is_joined(given) else fault.sent
+            raise
+        return found
+
+    def _intent_of(self, sent: Submission | bytes | str) -> Intent | None:
+        return self._submitter.lately.find(_id_of(sent))
+
+    async def _turn_of(self, intent: Intent, until: float) -> EnvelopeView:
+        """The status of an intent's envelope that was executed, or else of its last one.
+
+        Errors: `NotExecuted`; those of `Submitter.sign_again`.
+        """
         while True:
-            if not is_joined(given):  # else the newest may be one that another caller still sends
-                identity = self._submitter.lately.newest(identity)
+            identity = intent.current
+            found = await self._ended(identity, until)
+            if found.state != _REJECTED:
+                return found
+            other, shown = await intent.by.status_of(intent)
+            if shown is not None and shown.state in EXECUTED:
+                intent.current = other
+                return shown
+            if found.code != NONCE_USED:
+                return found
+            await intent.by.sign_again(intent, identity)
+
+    def _accepted(self, found: EnvelopeView, intent: Intent | None) -> EnvelopeView:
+        """A status, unless the whole envelope was rejected. Errors: `RefusedByNode`."""
+        if found.state != _REJECTED:
+            return found
+        why, advice = reason(found, found.code)
+        if found.code == KEY and intent is not None and not self.acts_for_others:
+            advice = authorizing(intent.actions, self.key)
+        raise faults.RefusedByNode(found.code, f"refused when its turn came: {why}", advice)
+
+    async def _prove(self, intent: Intent, is_shown_by: Callable[[ProvenAccount], bool]) -> None:
+        """Raise `OutcomeUnknown` unless a signed state of the owner shows an intent's effect."""
+        why = "the state that the validators have signed does not show it"
+        for attempt in range(PROOF_ATTEMPTS_MAX):
+            await trio.sleep(attempt * POLL_S_MAX)
             try:
-                found = await self._ended(identity, until)
-                if found.state != _REJECTED:
-                    return found
-                is_taken = found.code == NONCE_USED
-                successor = await self._submitter.sign_again(identity) if is_taken else None
-            except (faults.NotExecuted, faults.OutcomeUnknown) as fault:
-                fault.sent = given if is_joined(given) else fault.sent
-                raise
-            if not successor:
-                why, advice = reason(found, found.code)
-                sent = self._submitter.lately.find(identity)
-                if found.code == KEY and sent is not None and not self.acts_for_others:
-                    advice = authorizing(sent.actions, self.key)
-                raise faults.RefusedByNode(found.code, f"refused when its turn came: {why}", advice)
-            identity = successor
+                if is_shown_by(await self._proofs.owner_of(intent.by.holder)):
+                    return
+            except faults.ClientFault as fault:
+                why = f"the node calls it executed, but gives no proof: {fault.code}"
+            self._nodes.demote(self._nodes.endpoints[0])
+        raise faults.OutcomeUnknown(intent.current, why)
 
     async def _ended(self, identity: bytes, until: float) -> EnvelopeView:
         """An envelope that has had its turn. Errors: `NotExecuted`."""
@@ -170,8 +211,9 @@ class Outcomes(Renewing):
             return pushed
         with trio.move_on_at(until):
             async with sent.polling:
-                sent.outcome = sent.outcome or await self._poll_ended(identity, math.inf)
-                return sent.outcome
+                if sent.outcome is None or sent.outcome[0] != identity:
+                    sent.outcome = identity, await self._poll_ended(identity, math.inf)
+                return sent.outcome[1]
         raise faults.NotExecuted(identity, "without an outcome")
 
     async def _poll_ended(self, identity: bytes, deadline_s: float) -> EnvelopeView:

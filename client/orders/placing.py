@@ -9,6 +9,7 @@ import msgspec
 
 from outcry.answers.orders import ParentOrderView, WaitingOrderView
 from outcry.client.amounts import Amount, Grid, milliseconds, number, ppm
+from outcry.client.envelopes.expiry import ORDER_TIME_AHEAD_MS_MAX, bounded_time_ms
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission
 from outcry.client.faults import NoPrice
 from outcry.client.markets.words import side_of
@@ -156,7 +157,10 @@ class Orders(Viewer):
 
     async def after(self, seconds: float) -> int:
         """Return the current block time plus `seconds`, as a timestamp in milliseconds."""
-        return (await self.status()).time_ms + milliseconds(seconds)
+        told_ms = (await self.status()).time_ms
+        return bounded_time_ms(self.genesis, told_ms, ORDER_TIME_AHEAD_MS_MAX) + milliseconds(
+            seconds
+        )
 
     def bracket(
         self,

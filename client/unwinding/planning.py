@@ -4,14 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from copy import copy
 from functools import cache, partial
 from hashlib import blake2b
 from typing import TYPE_CHECKING, Final
 
 from outcry import features
 from outcry.answers.holdings import HoldingRow
-from outcry.client.envelopes.submission import Submitter
 from outcry.client.evm.payable import check_vault_runs
 from outcry.client.faults import NOT_FOUND, ClientFault, NodeUnreachable, RefusedByNode
 from outcry.client.unwinding import accounts
@@ -164,13 +162,8 @@ def _choose_key(draft: Draft, views: list[AccountView]) -> None:
         return
     # Always the same key, because an account can list only a few.
     seed = blake2b(b"outcry/withdraw-all/1", key=wallet.evm.secret, digest_size=32).digest()
-    temporary, draft.trader = Wallet(wallet.evm.secret, seed), copy(trader)
-    signer = Submitter(
-        trader._nodes, temporary, trader.genesis, trader._seals, trader._bond_witnesses
-    )
-    signer.is_perpetual = trader._submitter.is_perpetual
-    signer.check_terms = trader._submitter.check_terms
-    draft.trader._submitter, draft.trader._joiner = signer, None
+    temporary = Wallet(wallet.evm.secret, seed)
+    draft.trader = trader._signing_with(temporary.trading)
     if not may_act(temporary):
         draft.add(0, "key", "authorize a temporary key for these steps", authorize)
 

@@ -94,10 +94,10 @@ def reports(
 @app.command("dismiss", epilog="Example: outcry shop dismiss 12")
 def dismiss(options: OwnerSendOptions, listing: ListingArgument) -> None:
     """As an operator, take a listing out of your queue until it is reported again."""
-    from outcry.features.staking.cli.shared import allow_staking
+    from outcry.features.staking.cli.shared import staker
 
     async def work(trader: "Trader") -> "Submission":
-        await allow_staking(trader)
+        trader = await staker(trader)
         return await trader.moderation.dismiss(listing)
 
     send(work, "the reports are dismissed", options)
@@ -114,10 +114,10 @@ def delist(
     With a third of the power the listing ends, purchases that are not shipped are refunded, and the
     seller loses the bond. You cannot take the vote back.
     """
-    from outcry.features.staking.cli.shared import allow_staking
+    from outcry.features.staking.cli.shared import staker
 
     async def work(trader: "Trader") -> "Submission":
-        await allow_staking(trader)
+        trader = await staker(trader)
         return await trader.moderation.delist(listing)
 
     if not yes:

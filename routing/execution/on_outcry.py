@@ -1,7 +1,7 @@
 """Trades a part on Outcry: one conversion, whose envelope is stored before it is sent.
 
 An envelope has no deadline in seconds. If it must not trade any more, one without an effect takes
-its nonce.
+its nonce. A part that has failed is traded again, so one node's word for that is not enough.
 """
 
 from contextlib import suppress
@@ -10,9 +10,12 @@ from http import HTTPStatus
 
 import msgspec
 import trio
+from msgspec.structs import replace
 
+from outcry.client.envelopes.intents import Intent, read_envelope
 from outcry.client.envelopes.submission import EXECUTED, LIFETIME_BLOCKS
-from outcry.client.faults import ClientFault, NodeUnreachable, RefusedByNode
+from outcry.client.faults import ClientFault, OutcomeUnknown, RefusedByNode
+from outcry.client.payments import WITNESSES_MIN
 from outcry.client.store import RecordStore
 from outcry.client.transport.http import BUSY
 from outcry.client.views import EnvelopeView, OrderView
@@ -39,14 +42,22 @@ from outcry.routing.venues.outcry import OutcryVenue
 PATIENCE_S = 120.0  # without an outcome; then the swap stays open
 POLL_S_MIN, POLL_S_MAX = 0.01, 1.0
 
+_CONTRADICTED = "one node says that it has failed, but the account has less of the token now"
+
 
 class SignedConversion(msgspec.Struct, frozen=True):
-    """An envelope that may have been sent. `signer` is its network, account and trading key."""
+    """An envelope that may have been sent. `signer` is its network, account and trading key.
+
+    `held` are the token that it sells, and the account's proven units of that before. It
+    `is_given_up` if nobody could tell whether it has traded.
+    """
 
     signer: tuple[bytes, bytes, bytes]
     wire: bytes
     nonce: int
     last_valid: int
+    held: tuple[int, int] | None = None
+    is_given_up: bool = False
 
     @property
     def id(self) -> bytes:
@@ -64,7 +75,8 @@ class OutcryExecutor:
 
     def has_signed(self, part: SwapPart) -> bool:
         """Whether the part has an envelope."""
-        return self._records.get(_key(part), SignedConversion) is not None
+        signed = self._records.get(_key(part), SignedConversion)
+        return signed is not None and not signed.is_given_up
 
     async def trade(self, context: PartContext) -> SwapFill:
         """See `PartExecutor`."""
@@ -75,6 +87,8 @@ class OutcryExecutor:
             raise TradePending(
                 f"{name} is of another network, account or key; resume the swap with those"
             )
+        if signed.is_given_up:
+            raise OutcomeUnknown(signed.id, _CONTRADICTED)
         reason, pause_s = "no block has it yet", POLL_S_MIN
         with trio.move_on_after(PATIENCE_S):
             while True:
@@ -84,6 +98,8 @@ class OutcryExecutor:
                 except TradeFailed:
                     raise
                 except ClientFault as fault:
+                    if not self.has_signed(context.part):
+                        raise
                     reason = fault.told()[0]
                 context.notify(f"{name}: {reason}")
                 await trio.sleep(pause_s)
@@ -91,25 +107,47 @@ class OutcryExecutor:
         raise TradePending(f"{name} is still open: {reason}")
 
     async def _send(self, context: PartContext) -> None:
-        """Sign and send the conversion. Its record stays, unless no node can have taken it."""
+        """Sign and send the conversion. Its record stays, unless a refusal ends the swap."""
 
-        def store(wire: bytes, nonce: int, last_valid: int) -> None:
+        def store(wire: bytes) -> None:
             context.check()
-            self._records.put(key, SignedConversion(self._signer, wire, nonce, last_valid))
+            signed = read_envelope(wire)
+            record = SignedConversion(self._signer, wire, signed.nonce, signed.last_valid, held)
+            self._records.put(key, record)
 
         context.check()
-        key, actions = _key(context.part), [await self._conversion(context.part.order)]
-        submit = partial(self._trader._submitter.submit, actions, LIFETIME_BLOCKS, on_signed=store)
+        trader, key = self._trader, _key(context.part)
+        before = await trader._proofs.existing(trader.address)  # it waits, so before the route
+        action = await self._conversion(context.part.order)
+        held = action.token, before.units(action.token)
+        intent = Intent(trader._submitter, [action], LIFETIME_BLOCKS, on_signed=store)
         try:
-            await self._trader._renewing(submit)
-        except (NodeUnreachable, RefusedByNode) as fault:
-            self._records.remove(key)
-            if fault.code in BUSY:
-                raise TradeFailed(str(fault)) from None
-            raise
-        except ClientFault:
+            sent = await trader._renewing(partial(trader._submitter.submit, intent))
+        except ClientFault as fault:
+            if isinstance(fault, RefusedByNode) and fault.code not in BUSY:
+                self._records.remove(key)
             if not self.has_signed(context.part):
                 raise
+        else:
+            if sent.receipt is None:  # it may be an earlier signature that a node has taken
+                signed = self._records.get(key, SignedConversion)
+                assert signed is not None, "it was stored"
+                self._records.put(key, replace(signed, wire=intent.wires[sent.id]))
+
+    async def _is_unspent(self, signed: SignedConversion, part: SwapPart) -> bool:
+        """Whether proofs show that a conversion has sold nothing, and never will.
+
+        Errors: `OutcomeUnknown`, and the part is given up, if the account has less than before.
+        """
+        proofs, address = self._trader._proofs, self._trader.address
+        owner = await proofs.owner_of(address)
+        if owner.height <= signed.last_valid and not owner.has_used(self._signer[2], signed.nonce):
+            return False
+        account = owner if owner.address == address else await proofs.existing(address)
+        if signed.held is not None and account.units(signed.held[0]) >= signed.held[1]:
+            return True
+        self._records.put(_key(part), replace(signed, is_given_up=True))
+        raise OutcomeUnknown(signed.id, _CONTRADICTED)
 
     async def _conversion(self, order: SwapOrder) -> Convert:
         """The best route now, with the order's bounds."""
@@ -126,7 +164,7 @@ class OutcryExecutor:
             raise PriceBeyondLimit(
                 f"{order.sell.text(sold)} bring only {order.buy.text(bought)} on Outcry now"
             )
-        return msgspec.structs.replace(quote.action, give=give, get=get)
+        return replace(quote.action, give=give, get=get)
 
     async def _outcome(self, signed: SignedConversion, context: PartContext) -> SwapFill | None:
         """The fill, or None while there may yet be one. Errors: `TradeFailed`."""
@@ -141,7 +179,11 @@ class OutcryExecutor:
             failure = "has expired, or another one has taken its nonce"
         else:
             return None
-        if await self._has_traded_elsewhere(signed):
+        views = await self._trader._submitter.delivery.views(signed.id)
+        if any(view.state in EXECUTED and not view.rejections for view in views):
+            return None
+        witnesses = sum(view.state in {*EXECUTED, "rejected"} for view in views)
+        if witnesses < WITNESSES_MIN and not await self._is_unspent(signed, context.part):
             return None
         raise TradeFailed(f"envelope {to_hex(signed.id)} {failure}")
 
@@ -152,12 +194,6 @@ class OutcryExecutor:
             if fault.status != HTTPStatus.NOT_FOUND:
                 raise
             return None
-
-    async def _has_traded_elsewhere(self, signed: SignedConversion) -> bool:
-        """Whether any of the trader's nodes contradicts a failure."""
-        path = f"/v1/envelopes/{to_hex(signed.id)}"
-        views = (await self._trader._nodes.get_each(path, EnvelopeView)).values()
-        return any(view.state in EXECUTED and not view.rejections for view in views)
 
     async def _offer(self, signed: SignedConversion, context: PartContext) -> str | None:
         """Send the envelope again; if the swap or the node refuses, an empty group with its nonce.

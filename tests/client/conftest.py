@@ -133,7 +133,7 @@ class ScriptedNode:
         self.reserved = 0
         self.equity = 0  # of its margin
         self.scope, self.ends_ms = 15, 10**12  # of the trading key
-        self.sequence = 0  # of the last authorization
+        self.sequence = -1  # of the last authorization
         self.posts: list[bytes] = []
         self.packs: list[int] = []  # how many envelopes came together
         self.subscriptions: list[Any] = []

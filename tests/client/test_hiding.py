@@ -18,7 +18,7 @@ from outcry.client import (
     ReceiptInvalid,
     Trader,
 )
-from outcry.client.envelopes.sent import SentLately
+from outcry.client.envelopes.intents import SentLately
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS
 from outcry.client.markets.known_markets import KnownMarkets
 from outcry.client.orders.hiding import CLOSING_PAUSE_S, hide

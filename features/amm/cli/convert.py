@@ -7,6 +7,7 @@ import typer
 from outcry.cli.account_names import check_who, receiver_of
 from outcry.cli.connect import after_execution, finish
 from outcry.cli.option_groups import App
+from outcry.cli.payments import payment
 from outcry.cli.whole_balance import free_amount
 from outcry.features.amm.cli.previews import (
     Fields,
@@ -26,6 +27,7 @@ app = App()
 
 
 @app.command("convert", epilog="Example: outcry convert 100 USD XOM")
+@payment
 def convert(
     options: PreviewOptions,
     amount: Annotated[str, typer.Argument(help="Amount to give, or all.")],

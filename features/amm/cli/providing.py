@@ -10,6 +10,7 @@ from outcry.cli.connect import after_execution, finish
 from outcry.cli.option_groups import App, SendOptions
 from outcry.cli.options import MarketArgument
 from outcry.cli.output import say
+from outcry.cli.payments import payment
 from outcry.cli.whole_balance import free_amount, is_all
 from outcry.features.amm.cli.previews import (
     Fields,
@@ -53,6 +54,7 @@ _ADD_EXAMPLE = "Example: outcry liquidity add XOM-USD 0.9 1.1 --amount 100 XOM -
 
 
 @app.command("add", epilog=_ADD_EXAMPLE)
+@payment
 def add(
     options: PreviewOptions,
     market: MarketArgument,
@@ -95,6 +97,7 @@ def add(
 
 
 @app.command("increase", epilog="Example: outcry liquidity increase XOM-USD 7 --amount 100 USD")
+@payment
 def increase(
     options: PreviewOptions,
     market: MarketArgument,

@@ -7,6 +7,7 @@ import typer
 from outcry.cli.connect import send
 from outcry.cli.option_groups import App, SendOptions
 from outcry.cli.options import AmountArgument, MarketArgument, OnlyTokenArgument, TokenArgument
+from outcry.cli.payments import payment
 from outcry.cli.whole_balance import amount_text, check_token, free_amount
 
 if TYPE_CHECKING:
@@ -16,6 +17,7 @@ app = App()
 
 
 @app.command("reward", epilog="Example: outcry liquidity reward XOM-USD 500 USD --days 30")
+@payment
 def reward(
     options: SendOptions,
     market: MarketArgument,

@@ -56,8 +56,8 @@ async def authorized(trader: "Trader") -> "Trader":
     account = await trader.account(wallet.account)
     if trader._is_insisting or _can_trade(account.key(wallet.trading.public)):
         return trader
-    if account.authorization_sequence < 0:
-        await trader.confirm(await trader.authorize())
+    if account.authorization_sequence < 0 and (sent := await trader.authorize_if_new()):
+        await trader.confirm(sent)
         return trader
     seed = digest("outcry/crosschain/trading-key/1", trader.network, wallet.evm.secret)
     spare = type(trader)(trader._nodes, trader.genesis, Wallet(wallet.evm.secret, seed))

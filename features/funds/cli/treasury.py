@@ -9,6 +9,7 @@ import typer
 from outcry.cli.connect import ask, send
 from outcry.cli.option_groups import App, OwnerSendOptions, QueryOptions
 from outcry.cli.output import instant, print_json, print_table
+from outcry.cli.payments import payment
 from outcry.features.amm.cli.previews import Fields, money, money_text, percent
 from outcry.features.funds.cli.previews import FundArgument, SlippageOption
 
@@ -88,6 +89,7 @@ def appoint(
 @app.command(
     "allocate", epilog="Example: outcry fund treasury allocate 192 1000000000 --stake 1 --dollars 5"
 )
+@payment
 def allocate(
     options: SignerOptions,
     fund: FundArgument,
@@ -161,12 +163,12 @@ def rebalance(
 def _act(options: SignerOptions, make: "Callable[[Viewer], Awaitable[Action]]", done: str) -> None:
     """Send an action with the wallet, or print it as a shared wallet's transaction."""
     from outcry.exchange.types.scopes import Scope
-    from outcry.features.staking.cli.shared import allow_staking
+    from outcry.features.staking.cli.shared import staker
 
     async def signed(trader: "Trader") -> "Submission":
         action = await make(trader)
         if action.scope & Scope.STAKE:
-            await allow_staking(trader)
+            trader = await staker(trader)
         return await trader.batch([action])
 
     async def unsigned(viewer: "Viewer") -> Fields:

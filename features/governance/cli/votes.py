@@ -108,10 +108,10 @@ def _send(
     act: "Callable[[Trader], Awaitable[Submission]]", number: int | None, options: OwnerOptions
 ) -> None:
     """Have an action executed, and show the proposal with this number, or the operator's newest."""
-    from outcry.features.staking.cli.shared import allow_staking
+    from outcry.features.staking.cli.shared import staker
 
     async def work(trader: "Trader") -> tuple[dict[str, Any], str]:
-        await allow_staking(trader)
+        trader = await staker(trader)
         result = await finish(trader, await act(trader), wait=True)
         for one in (await trader.governance.proposals()).proposals:
             if one.number == number or (not number and one.proposer == f"0x{trader.address.hex()}"):

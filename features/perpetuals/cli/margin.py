@@ -17,6 +17,7 @@ from outcry.cli.options import (
 )
 from outcry.cli.order.options import MarketOption
 from outcry.cli.output import if_unfinished, instant, print_json, print_remarks, print_rows
+from outcry.cli.payments import payment
 from outcry.cli.scores import ppm_percent
 from outcry.cli.whole_balance import amount_text, free_amount, is_all, left_behind
 from outcry.features.perpetuals.cli.markets import BeforeOption
@@ -126,6 +127,7 @@ def _collateral(viewer: "Viewer") -> "list[Collateral]":
 
 
 @app.command("add", epilog="Example: outcry margin add 1000 USD")
+@payment
 def add(
     options: SendOptions,
     amount: AmountArgument,
@@ -159,18 +161,11 @@ def add(
 async def _add_isolated(
     trader: "Trader", holder: "Trader", token: str, amount: str
 ) -> "Submission":
-    """Move tokens to the subaccount of `holder` and into its margin, or else back again.
+    """Move tokens to the subaccount of `holder` and into its margin, or else back again."""
+    from outcry.client import RefusedByNode
 
-    If just this amount is free there, an interrupted command has moved it, and this one goes on.
-    """
-    from outcry.client import RefusedByNode, units
-    from outcry.client.genesis import find_token
-
-    number, parameters = find_token(trader.genesis, token)
     account = await holder.account(holder.address)
-    is_there = account.free(number) == units(amount, parameters)
-    if not is_there:
-        await trader.confirm(await trader.transfer(token, amount, account.subaccount))
+    await trader.confirm(await trader.transfer(token, amount, account.subaccount))
     with if_unfinished(_halfway(token, account.subaccount)):
         try:
             sent = await holder.perpetuals.add_margin(token, amount)
@@ -179,8 +174,7 @@ async def _add_isolated(
             refusal = fault
         else:
             return sent
-        if not is_there:
-            await holder.confirm(await holder.transfer(token, amount, 0))
+        await holder.confirm(await holder.transfer(token, amount, 0))
     raise refusal
 
 
@@ -220,6 +214,7 @@ async def _isolated(trader: "Trader", market: str) -> "Trader":
 
 
 @app.command("remove", epilog="Example: outcry margin remove all USD")
+@payment
 def remove(
     options: SendOptions,
     amount: Annotated[

@@ -10,6 +10,7 @@ from outcry.cli.connect import as_viewer, ask, send
 from outcry.cli.option_groups import App, OwnerOptions, OwnerSendOptions, QueryOptions
 from outcry.cli.options import MAIN_ACCOUNT, OwnerArgument
 from outcry.cli.output import instant, print_json, print_table, size_text
+from outcry.cli.payments import payment
 from outcry.features.pricing.cli.paying import PayOption, agreed_fee
 
 if TYPE_CHECKING:
@@ -61,6 +62,7 @@ def services(options: QueryOptions) -> None:
 
 
 @app.command("subscribe", epilog="Example: outcry fees subscribe premium-chat --months 3")
+@payment
 def subscribe(
     options: OwnerSendOptions,
     plan: Annotated[PlanName, typer.Argument(help="The plan to begin or extend.")],
@@ -79,6 +81,7 @@ def subscribe(
 
 
 @app.command("buy-downloads", epilog="Example: outcry fees buy-downloads 100")
+@payment
 def buy_downloads(
     options: OwnerSendOptions,
     gigabytes: Annotated[int, typer.Argument(min=1, max=100_000, help="Credit to buy, in GB.")],

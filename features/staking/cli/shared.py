@@ -99,12 +99,10 @@ def check_least(path: Path, stake: str, node: str) -> None:
         )
 
 
-async def allow_staking(trader: "Trader") -> None:
-    """Let the wallet's trading key stake, if it may not yet."""
-    sent = await trader.validators.authorize_staking()
-    if sent is not None:
-        await finish(trader, sent, wait=True)
-        typer.echo("the wallet's trading key may now also stake", err=True)
+async def staker(trader: "Trader") -> "Trader":
+    """The same trader with a key that may stake. The wallet's trading key keeps its scope."""
+    with progress("authorizing a key for this command"):
+        return await trader.validators._staker()
 
 
 async def stake_if_known(viewer: "Viewer", who: str) -> "ValidatorStakeView | None":
@@ -226,8 +224,7 @@ def act(
         async with open_trader(node, owner, network=network) as trader:
             if check is not None:
                 await check(trader)
-            await allow_staking(trader)
-            sent = await work(trader)
+            sent = await work(await staker(trader))
             result: dict[str, Any] = {"operator": owner.address, "state": "registered before"}
             if sent is not None:
                 result |= await finish(trader, sent, wait=True)

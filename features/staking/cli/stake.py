@@ -8,9 +8,10 @@ from outcry.cli.connect import ask, send, whose
 from outcry.cli.option_groups import App, OwnerSendOptions, QueryOptions, TraderOptions
 from outcry.cli.options import OnlyTokenArgument
 from outcry.cli.output import instant, print_json, print_table, say, warn
+from outcry.cli.payments import payment
 from outcry.cli.whole_balance import check_token, free_amount, is_all
 from outcry.features.staking.cli import stake_texts as texts
-from outcry.features.staking.cli.shared import allow_staking
+from outcry.features.staking.cli.shared import staker
 
 if TYPE_CHECKING:
     from outcry.client import Submission, Trader, Viewer
@@ -71,6 +72,7 @@ def list_validators(
 
 
 @app.command("delegate", epilog="Example: outcry stake delegate 100 XOM --to eve")
+@payment
 def delegate(
     options: OwnerSendOptions,
     amount: Annotated[str, typer.Argument(help="The amount in tokens, or all.")],
@@ -91,13 +93,14 @@ def delegate(
         warn(texts.pay_warnings(chosen))
         say(f"the commission of {chosen.operator} is {texts.commission_text(chosen)}")
         say(f"unbonding takes {texts.unbonding_text(terms)}")
-        await allow_staking(trader)
+        trader = await staker(trader)
         return await trader.validators.delegate(chosen.operator, given)
 
     send(work, f"delegated to {validator}", options)
 
 
 @app.command("unbond", epilog="Example: outcry stake unbond all XOM --validator eve")
+@payment
 def unbond(
     options: OwnerSendOptions,
     amount: Annotated[str, typer.Argument(help="The amount in tokens, or all.")],
@@ -118,7 +121,7 @@ def send_unbonding(
 
     async def work(trader: "Trader") -> "Submission":
         check_token(token, (await trader.validators.overview()).stake_token)
-        await allow_staking(trader)
+        trader = await staker(trader)
         who = trader.address if validator is None else validator
         return await trader.validators.unbond(who, None if is_all(amount) else amount)
 

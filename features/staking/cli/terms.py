@@ -7,7 +7,7 @@ import typer
 from outcry.cli.connect import after_execution, send
 from outcry.cli.option_groups import App, OwnerSendOptions
 from outcry.cli.options import OnlyTokenArgument
-from outcry.features.staking.cli.shared import allow_staking
+from outcry.features.staking.cli.shared import staker
 from outcry.features.staking.cli.stake import send_unbonding
 from outcry.features.staking.cli.stake_texts import commission_text, pay_warnings
 
@@ -33,7 +33,7 @@ def ballot(
 
     async def work(trader: "Trader") -> "Submission":
         await _own(trader)
-        await allow_staking(trader)
+        trader = await staker(trader)
         return await trader.validators.set_ballot(choices_in(" ".join(validators)))
 
     async def then(trader: "Trader") -> dict[str, Any]:
@@ -57,7 +57,7 @@ def commission(
 
     async def work(trader: "Trader") -> "Submission":
         await _own(trader)
-        await allow_staking(trader)
+        trader = await staker(trader)
         return await trader.validators.set_commission(percent)
 
     async def then(trader: "Trader") -> dict[str, Any]:

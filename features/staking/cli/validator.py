@@ -31,6 +31,7 @@ from outcry.cli.options import (
     WalletOption,
 )
 from outcry.cli.output import clear_terminal, print_json, print_json_line, say
+from outcry.cli.payments import payment
 from outcry.cli.whole_balance import check_token, free_amount
 from outcry.features.staking.cli import registering, terms
 from outcry.features.staking.cli.setup import command as setup
@@ -153,6 +154,7 @@ def leave(
 
 
 @app.command("top-up", epilog="Example: outcry validator top-up 500 XOM")
+@payment
 def top_up(
     amount: Annotated[str, typer.Argument(help="The additional stake in tokens, or all.")],
     token: OnlyTokenArgument = None,

@@ -315,11 +315,11 @@ for further in admission.app, *subcommands("votes"):
 def cast_vote(motion: "Callable[[Trader], Awaitable[Action]]", options: OwnerOptions) -> None:
     """Have the operator's vote executed, and show where things stand then."""
     from outcry.exchange.types.resolutions import Motion
-    from outcry.features.staking.cli.shared import allow_staking
+    from outcry.features.staking.cli.shared import staker
 
     async def work(trader: "Trader") -> "tuple[dict[str, Any], ResolutionsView]":
         action = await motion(trader)
-        await allow_staking(trader)
+        trader = await staker(trader)
         result = await finish(trader, await trader.batch([action]), wait=True)
         found = await trader.validators.resolutions()
         still_open = {item.motion for item in found.motions}

@@ -3,17 +3,14 @@
 import asyncio
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import asynccontextmanager
-from copy import copy
 from dataclasses import replace
 
 import pytest
 import trio
 
 from outcry import CancelAll, NotExecuted, OrderRejected, RefusedByNode, Replace, SelfTrade, Trader
-from outcry.client import aio, synchronous
-from outcry.client.envelopes.nonces import BRIEF_ITEMS_MAX
+from outcry.client import OutcomeUnknown, aio, synchronous
 from outcry.client.transport import pipeline
-from outcry.exchange import envelope_id
 from outcry.node.api import stream
 from outcry.node.api.pipeline.submissions import Submissions
 from outcry.node.faults import NotReady
@@ -99,33 +96,24 @@ async def test_an_order_whose_receipt_is_lost_is_not_signed_again(node, monkeypa
         assert len(await trader.orders()) == 1
 
 
-async def test_a_joined_envelope_whose_nonce_was_taken_is_signed_again_once(node):
+async def test_joined_calls_whose_nonce_was_taken_each_learn_that_it_is_unknown(node, monkeypatch):
+    async def same(*_):
+        return 5_000
+
+    async def confirm(part):
+        with pytest.raises(OutcomeUnknown) as unknown:
+            await trader.confirm(part)
+        assert unknown.value.sent is part
+
     async with streaming(node) as trader:
         orders = tuple(trader.order(MARKET, "buy", size, 1) for size in (1, 2))
-        nonces = copy(trader._submitter.nonces)
-        for counter in (nonces, trader._submitter.nonces):
-            counter._briefly = BRIEF_ITEMS_MAX
+        monkeypatch.setattr(trader._submitter.nonces, "take", same)
         rival = await trader.sign([CancelAll(None)])
-        trader._submitter.nonces = nonces
         _, sent = await trader.send_many([rival, await trader.sign(orders)])
         async with trio.open_nursery() as nursery:
             for first in (0, 1):
-                part = replace(sent, actions=1, first=first, joined=orders)
-                nursery.start_soon(trader.confirm, part)
-        assert (trader.statistics().signed_again, len(await trader.orders())) == (1, 2)
-
-
-async def test_no_caller_signs_again_what_another_was_told_is_refused(node, monkeypatch):
-    async def refuse(*_):
-        monkeypatch.undo()
-        raise RefusedByNode("E497", "busy")
-
-    async with streaming(node) as trader:
-        identity = envelope_id(await trader.sign([CancelAll(None)]), trader.network)
-        monkeypatch.setattr(trader._submitter, "deliver", refuse)
-        for _ in range(2):
-            with pytest.raises(RefusedByNode, match="busy"):
-                await trader._submitter.sign_again(identity)
+                nursery.start_soon(confirm, replace(sent, actions=1, first=first, joined=orders))
+        assert (trader.statistics().signed_again, await trader.orders()) == (0, [])
 
 
 def test_threads_and_asyncio_tasks_are_joined(node):

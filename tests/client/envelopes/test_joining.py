@@ -98,8 +98,9 @@ class Program:
         self.delay_s, self.error = delay_s, error
         self.sent, self.results = [], {}
 
-    async def send(self, actions, _lifetime):
+    async def send(self, actions, _lifetime, refused):
         await trio.sleep(self.delay_s)
+        self.instead_of = refused
         if self.error and Place in map(type, actions):
             raise self.error
         self.sent.append(list(actions))
@@ -143,8 +144,11 @@ async def test_a_malformed_call_fails_alone(autojump_clock):
 
 
 async def test_a_cancel_goes_on_if_the_order_beside_it_has_no_bond(autojump_clock):
-    async with under_way(error=outcry.RefusedByNode("E237", "")) as program:
+    refused = outcry.RefusedByNode("E237", "")
+    refused.envelope = b"both"
+    async with under_way(error=refused) as program:
         await program.start(bid(), Cancel(0, 1))
+    assert program.instead_of == b"both"  # so it has that nonce, in case the refusal was false
     assert program.results[bid()].code == "E237"
     assert program.results[Cancel(0, 1)].positions == range(1)
 

@@ -1,101 +1,82 @@
-"""Nonces never repeat inside a process, and keep out of the way of other programs' ones."""
+"""Programs of one wallet never take the same nonce, and keep out of the way of its copies."""
 
-from itertools import islice
-from random import Random
+from concurrent.futures import ThreadPoolExecutor
+from itertools import chain
 
 import pytest
+import trio
 
-from outcry.client.envelopes.nonces import BRIEF_EVERY, BRIEF_ITEMS_MAX, FENCE_NONCES, LANES, Nonces
-from outcry.exchange.money.nonces import NonceWindow
+from outcry.client import Wallet
+from outcry.client.envelopes.nonces import BRIEF_ITEMS_MAX, FENCE_NONCES, Nonces
+from outcry.exchange.money.nonces import NONCES_AHEAD_MAX, NonceWindow
 
 
-def taking(lowest=0, skip=0):
+@pytest.fixture
+def file(tmp_path):
+    Wallet.create().save(path := tmp_path / "wallet.json", "secret", light=True)
+    return path
+
+
+async def taking(wallet=None, counted=0, skip=0):
     """A program's counter, behind its first envelopes if `skip`."""
-    nonces = Nonces()
-    nonces.learn(lowest)
+    nonces = Nonces(wallet or Wallet.create(), "network/key")
+    nonces.learn(counted)
     for _ in range(skip):
-        nonces.take()
+        await nonces.take()
     return nonces
 
 
-def test_a_program_that_goes_on_counts_from_what_the_exchange_says():
-    nonces = taking(7, skip=BRIEF_ITEMS_MAX)
-    assert [nonces.take() for _ in range(9)] == [7, 8, 9, 10, 11, 12, 13, 14, 16]
-
-
-def test_an_older_count_takes_nothing_back():
-    nonces = taking(7, skip=BRIEF_ITEMS_MAX + 1)
+async def test_a_program_that_goes_on_counts_from_what_the_exchange_says():
+    nonces = await taking(skip=BRIEF_ITEMS_MAX)
+    nonces.learn(76)
+    assert [await nonces.take() for _ in range(4)] == [76, 77, 78, 80]
     nonces.learn(3)
-    assert nonces.take() == 8
+    assert await nonces.take() == 81
 
 
-def test_nothing_is_signed_before_the_count_is_known():
-    nonces = Nonces()
-    assert not nonces.is_known
-    with pytest.raises(RuntimeError):
-        nonces.take()
+@pytest.mark.parametrize("has_file", [True, False])
+def test_programs_of_one_wallet_take_different_numbers_side_by_side(file, has_file):
+    async def program(wallet):
+        nonces = await taking(wallet)
+        return [await nonces.take() for _ in range(300)]
+
+    wallets = [Wallet.load(file, "secret") for _ in range(4)] if has_file else [Wallet.create()] * 4
+    with ThreadPoolExecutor(4) as threads:
+        taken = list(chain(*threads.map(lambda wallet: trio.run(program, wallet), wallets)))
+    assert len(set(taken)) == len(taken) == 1_200
 
 
-def test_a_command_takes_no_number_that_a_bot_beside_it_takes():
-    """Whatever the exchange has counted of the bot's envelopes by then."""
-    bot = taking(skip=BRIEF_ITEMS_MAX)
-    taken = {bot.take() for _ in range(500)}
-    for counted in range(0, 500, 10):
-        command = taking(counted)
-        assert taken.isdisjoint(command.take() for _ in range(BRIEF_ITEMS_MAX))
+async def test_an_idle_bot_stays_in_the_window_however_busy_another_one_is(file):
+    idle, busy = [await taking(Wallet.load(file, "secret"), skip=BRIEF_ITEMS_MAX) for _ in "12"]
+    window = NonceWindow()
+    for nonces in idle, *[busy] * 1_100, idle:
+        window.use(await nonces.take())
 
 
-def test_twenty_commands_in_a_row_leave_the_bots_envelopes_in_the_window(monkeypatch):
-    """Nearly always: about one row in 1,200 does not, and the bot signs that envelope again."""
-    monkeypatch.setattr("outcry.client.envelopes.nonces.secrets.randbelow", Random(7).randrange)
-    for _ in range(50):
-        window, bot = NonceWindow(), taking(skip=BRIEF_ITEMS_MAX)
-        for _ in range(20):
-            window.use(taking(window.next).take())
-            window.use(bot.take())
+async def test_a_command_on_another_machine_takes_no_number_that_a_bot_takes():
+    bot = await taking(skip=BRIEF_ITEMS_MAX)
+    taken = [await bot.take() for _ in range(300)]
+    for counted in taken[::10]:
+        command = await taking(counted=counted)
+        assert not {await command.take() for _ in range(BRIEF_ITEMS_MAX)} & {*taken}
 
 
-def test_bots_that_have_met_soon_count_apart():
-    """Whoever finds a number taken chooses a lane; after that all go on without a collision."""
-    for _ in range(50):
-        window = NonceWindow()
-        bots = [taking(skip=BRIEF_ITEMS_MAX) for _ in range(2)]
-        collisions = [0]
-        for _ in range(200):
-            for bot in bots:
-                while not window.is_free(nonce := bot.take()):
-                    bot.collided(nonce, window.next)
-                window.use(nonce)
-            collisions.append(sum(bot.collisions for bot in bots))
-        assert collisions[-1] == collisions[-100]
-        assert collisions[-1] < 60
+@pytest.mark.parametrize("false_count", [2 * NONCES_AHEAD_MAX, 2**64])
+async def test_a_false_count_does_not_spoil_the_counter_for_an_honest_node(file, false_count):
+    deceived = await taking(Wallet.load(file, "secret"), counted=false_count, skip=1)
+    assert NonceWindow().is_free(await (await taking(Wallet.load(file, "secret"))).take())
+    deceived.collided(0)
+    assert NonceWindow().is_free(await deceived.take())
 
 
-def test_a_lane_is_every_fourth_number_but_brief_ones():
-    nonces = taking(skip=BRIEF_ITEMS_MAX)
-    nonces.collided(nonces.take(), 40)
-    assert nonces.is_shared
-    found = list(islice(iter(nonces.take, None), 20))
-    assert found[0] >= 40
-    assert len({nonce % LANES for nonce in found}) == 1
-    assert all(nonce % BRIEF_EVERY != BRIEF_EVERY - 1 for nonce in found)
+async def test_a_wallet_whose_records_cannot_be_written_counts_in_memory(file):
+    file.with_name("wallet.json.networks").write_text("no folder")
+    nonces = await taking(Wallet.load(file, "secret"))
+    assert await nonces.take() < await nonces.take()
 
 
-def test_a_command_whose_number_is_taken_gets_another_brief_one():
-    for _ in range(50):
-        nonces = taking()
-        for _ in range(30):
-            before = nonces.take()
-            nonces.collided(before, before + 1)
-            after = nonces.take()
-            assert after > before
-            assert {before % BRIEF_EVERY, after % BRIEF_EVERY} == {BRIEF_EVERY - 1}
-            nonces.collided(after, after + 1)
-        assert not nonces.is_shared
-
-
-def test_a_fence_stands_above_what_a_program_that_is_gone_may_have_signed():
-    nonces = taking(7)
-    before, fence, after = nonces.take(), nonces.fence(), nonces.take()
+async def test_a_fence_stands_above_what_a_program_that_is_gone_may_have_signed():
+    nonces = await taking(counted=7)
+    before, fence, after = await nonces.take(), await nonces.fence(), await nonces.take()
     assert fence > before + FENCE_NONCES
     assert [nonces.is_fenced(nonce) for nonce in (before, fence, after)] == [True, False, False]

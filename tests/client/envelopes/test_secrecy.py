@@ -143,7 +143,7 @@ async def test_a_fence_holds_for_what_waits_for_the_word_of_a_second_node(
         asked = submitter._is_bondless
 
         async def fence_meanwhile(refusing: str) -> bool:
-            submitter.nonces.fence()
+            await submitter.nonces.fence()
             return await asked(refusing)
 
         monkeypatch.setattr(submitter, "_is_bondless", fence_meanwhile)

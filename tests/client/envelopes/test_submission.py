@@ -99,15 +99,15 @@ async def test_many_tasks_send_side_by_side_with_nonces_of_their_own(
     assert len({item.nonce for item in envelopes(node)}) == 40
 
 
-async def test_a_nonce_of_another_program_is_replaced(serve_node: Serve, wallet: Wallet) -> None:
+async def test_a_cancel_replaces_a_nonce_of_another_program(
+    serve_node: Serve, wallet: Wallet
+) -> None:
     node = await serve_node()
-    node.used = {(wallet.trading.public, nonce) for nonce in range(64)}
-    node.trading, node.counted = wallet.trading.public, 64
+    node.used = {(wallet.trading.public, nonce) for nonce in range(16)}
     async with Trader.connect(node.url, wallet) as trader:
-        trader._submitter.nonces.learn(0)
         await trader.cancel_all()
         assert trader.statistics().nonce_collisions == 1
-    assert envelopes(node)[0].nonce >= 64
+    assert envelopes(node)[0].nonce >= 16
 
 
 async def test_what_a_fence_has_overtaken_is_not_signed_again(
@@ -118,9 +118,8 @@ async def test_what_a_fence_has_overtaken_is_not_signed_again(
     async with Trader.connect(node.url, wallet) as trader, trio.open_nursery() as nursery:
 
         async def buy() -> None:
-            with pytest.raises(RefusedByNode) as fenced:
+            with pytest.raises(OutcomeUnknown, match="a fence has overtaken it"):
                 await trader.buy("BTC-USD", "1", "1")
-            assert fenced.value.code == "E104"
 
         nursery.start_soon(buy)
         while not node.posts:
@@ -307,7 +306,7 @@ async def test_an_authorization_names_the_trading_key(serve_node: Serve, wallet:
         await trader.authorize(Scope.TRADE, valid_s=60)
     (sent,) = (item.transaction for item in node.taken.values())
     assert isinstance(sent, Authorization)
-    assert (sent.key, sent.scope, sent.sequence) == (wallet.trading.public, int(Scope.TRADE), 1)
+    assert (sent.key, sent.scope, sent.sequence) == (wallet.trading.public, int(Scope.TRADE), 0)
     assert sent.expires_ms == 5_000 + 60_000
 
 

@@ -242,9 +242,12 @@ async def test_an_expired_envelope_has_failed(start, node, monkeypatch):
 async def test_a_conversion_fails_if_an_order_takes_its_nonce_or_funds(
     start, monkeypatch, nonce, reason
 ):
-    monkeypatch.setattr(Nonces, "take", lambda _: 5)
+    async def take(_):
+        return nonces.pop(0)
+
+    nonces = [5, nonce]
+    monkeypatch.setattr(Nonces, "take", take)
     context = await signed_but_unsent(start)
-    monkeypatch.setattr(Nonces, "take", lambda _: nonce)
     async with start() as program:
         await program.trader.confirm(await program.trader.sell("XOM-USD", 8_000, 2))
         with pytest.raises(faults.TradeFailed, match=reason):

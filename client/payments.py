@@ -1,0 +1,314 @@
+"""Payments that are safe to repeat, also after a program was killed.
+
+Each envelope is noted beside the wallet's file before it is sent. If the call ends without a
+certain outcome, the next call for the same payment finds the note, and signs only with its nonce.
+A refusal leaves the note, too: the node may have kept the bytes.
+"""
+
+from abc import abstractmethod
+from collections.abc import AsyncIterator, Iterable, Iterator, Sequence
+from contextlib import asynccontextmanager, contextmanager, suppress
+from dataclasses import dataclass, replace
+from typing import Final
+
+import trio
+
+from outcry.client.envelopes.intents import Intent, read_envelope
+from outcry.client.envelopes.joiner import Joiner
+from outcry.client.envelopes.refusals import FUNDS
+from outcry.client.envelopes.submission import EXECUTED, LIFETIME_BLOCKS, Submission
+from outcry.client.faults import (
+    ClientFault,
+    OrderRejected,
+    OutcomeUnknown,
+    PaymentInDoubt,
+    RefusedByNode,
+)
+from outcry.client.orders.outcomes import Outcomes
+from outcry.client.pending import PendingTransaction
+from outcry.client.views import EnvelopeView
+from outcry.client.wallet import Wallet
+from outcry.exchange.admission import check_actions
+from outcry.exchange.envelope import envelope_id
+from outcry.exchange.types.actions import Action, Pay, Withdraw
+from outcry.exchange.types.faults import UnknownAccount, UnknownRecipient
+from outcry.primitives import codec
+
+SENDING_ITEMS_MAX: Final = 64  # payments under way at a time; further calls wait
+UNCONFIRMED_ITEMS_MAX: Final = 256  # accepted and not waited for; the oldest then loses its note
+SETTLING_S_MAX: Final = 5.0  # an uncovered payment waits so long for the envelope before it
+WITNESSES_MIN: Final = 2  # nodes that have to show that a payment to somebody else was rejected
+
+_SAFE_TO_REPEAT: Final = "it is safe to repeat this payment: it is made at most once"
+_ONE_WITNESS: Final = (
+    "only one node says so, and the same payment is not made again; if your balance shows that it "
+    "is right, add --another, or another=True in a program"
+)
+
+
+@dataclass(frozen=True)
+class NotedPayment:
+    """A payment's `record` in the wallet, and whether its money goes to somebody else."""
+
+    record: PendingTransaction
+    is_to_other: bool
+
+
+class Unconfirmed:
+    """The noted payments of one connection whose outcome the program has not asked for yet."""
+
+    def __init__(self, wallet: Wallet) -> None:
+        self._wallet = wallet
+        self._items: dict[Intent, NotedPayment] = {}
+        self.sending = trio.Semaphore(SENDING_ITEMS_MAX)
+
+    def add(self, intent: Intent, payment: NotedPayment) -> None:
+        """Keep a payment's note until it is confirmed."""
+        self._items[intent] = payment
+        if len(self._items) > UNCONFIRMED_ITEMS_MAX:
+            self._settle([self._items.pop(next(iter(self._items)))])
+
+    def find(self, intent: Intent | None) -> NotedPayment | None:
+        """The note of an intent, if it has one here."""
+        return None if intent is None else self._items.get(intent)
+
+    def remove(self, intent: Intent) -> NotedPayment | None:
+        """Hand the note of an intent over to the caller."""
+        return self._items.pop(intent, None)
+
+    @contextmanager
+    def closing(self) -> Iterator[None]:
+        """Afterwards delete the notes that are held; if the body raises, leave them behind."""
+        try:
+            yield
+            self._settle(self._items.values())
+        finally:
+            for payment in self._items.values():
+                self._wallet.withdrawals.release(payment.record)
+
+    def _settle(self, payments: Iterable[NotedPayment]) -> None:
+        """Delete notes, but not those that an error has left to a repetition."""
+        notes = self._wallet.withdrawals
+        for payment in payments:
+            if payment.record in notes.held:
+                notes.settle(payment.record)
+
+
+class Payments(Outcomes):
+    """The methods of `Trader` that note an envelope before they send it."""
+
+    _joiner: Joiner | None
+    _unconfirmed: Unconfirmed
+    _command: tuple[str, bool] | None = (
+        None  # the purpose and `another` of all that a command sends
+    )
+
+    @abstractmethod
+    async def batch(
+        self, actions: Sequence[Action], *, lifetime_blocks: int = LIFETIME_BLOCKS
+    ) -> Submission:
+        """Have actions accepted in one envelope."""
+
+    @abstractmethod
+    async def _prepared(self, actions: Sequence[Action]) -> Sequence[Action]:
+        """The actions as they are signed: with confirmed terms, and each market order limited."""
+
+    @asynccontextmanager
+    async def once(
+        self, actions: Sequence[Action], *, purpose: str = "", another: bool = False
+    ) -> AsyncIterator[Submission]:
+        """Send actions as `batch` does, in a `with` statement that is safe to retry.
+
+        After an exception or a crash, the next call with the same actions signs with the same
+        nonce, so at most one is executed, and sets `begun_ms`. If you give a `purpose`, that
+        identifies the call instead of its actions. A new envelope is sent if the earlier `with`
+        block exited normally or is still running, or if you pass `another=True`.
+
+        Errors: `PaymentInDoubt`, `RecordUnusable`.
+        """
+        sent = await self._send_noted(actions, purpose, another=another)
+        intent = self._submitter.lately.find(sent.id)
+        if intent is None or (payment := self._unconfirmed.remove(intent)) is None:
+            yield sent  # through the vault, which has notes of its own
+            return
+        async with self._ending(payment, sent.id):
+            yield sent
+
+    async def _send_noted(
+        self, actions: Sequence[Action], purpose: str = "", *, another: bool = False
+    ) -> Submission:
+        """Send or resume a payment. Its note lasts until the program has learned the outcome."""
+        if self._is_insisting:
+            return await self.batch(actions)
+        check_actions(list(actions))
+        another |= self._command is not None and self._command[1]
+        what = purpose or codec.encode(list(actions)).hex()
+        wanted = f"send {self.network.hex()} {self.address.hex()} {what}"
+        actions = await self._prepared(actions)
+
+        async def send(*_: object) -> Submission:
+            async with self._unconfirmed.sending:
+                return await self._begin_or_resume(actions, wanted, another=another)
+
+        if self._joiner is None:
+            return await send()
+        return await self._joiner.submit(self.address, actions, LIFETIME_BLOCKS, send, alone=True)
+
+    async def _begin_or_resume(
+        self, actions: Sequence[Action], wanted: str, *, another: bool
+    ) -> Submission:
+        notes, submitter = self.wallet.withdrawals, self._submitter
+        intent = Intent(submitter, tuple(actions), LIFETIME_BLOCKS)
+        left = notes.left(wanted)
+        if left is not None and another:
+            notes.end(left)
+        record = left = None if another else left
+
+        def note(wire: bytes) -> None:
+            nonlocal record
+            if record is None:
+                record = notes.begin(wanted, wire)
+            else:
+                notes.add(record, wire)
+
+        intent.on_signed = note
+        try:
+            if left is None:
+                await self._check_covered(actions)
+                sent = await self._renewing(lambda: submitter.submit(intent))
+            else:
+                sent = await self._resume(intent, left)
+        except BaseException as error:
+            if record is not None:
+                notes.release(record)
+                if isinstance(error, ClientFault) and not isinstance(error, PaymentInDoubt):
+                    error.add_note(_SAFE_TO_REPEAT)
+            raise
+        assert record is not None, "it was signed"
+        is_to_other = any(map(self._is_to_other, actions))
+        if is_to_other and (nonce := intent.nonce) is not None:
+            intent.is_shown_by = lambda account: account.has_used(submitter.public, nonce)
+        self._unconfirmed.add(intent, NotedPayment(record, is_to_other))
+        return sent
+
+    async def _resume(self, intent: Intent, record: PendingTransaction) -> Submission:
+        """The envelope of an earlier call that was executed, or else a new one with its nonce."""
+        submitter, first = self._submitter, read_envelope(record.signed[0])
+        for wire in record.signed:
+            submitter.lately.note(intent, envelope_id(wire, self.network), wire)
+        is_own_key = first.key == submitter.public  # another key's nonce would protect nothing
+        intent.nonce = first.nonce if is_own_key else None
+        try:
+            sent = await submitter.find(intent)
+            if sent is None and is_own_key:
+                sent = await self._renewing(lambda: submitter.submit(intent))
+        except OutcomeUnknown:
+            sent = None
+        if sent is None:
+            raise PaymentInDoubt(envelope_id(record.signed[0], self.network), record.since_ms)
+        return replace(sent, begun_ms=record.since_ms)
+
+    def _is_to_other(self, action: Action) -> bool:
+        if isinstance(action, Withdraw):
+            return action.recipient != self.wallet.account
+        return isinstance(action, Pay)
+
+    async def _check_covered(self, actions: Sequence[Action]) -> None:
+        """Raise `OrderRejected` if a lone payment to somebody else would be rejected.
+
+        Such a refusal is true for certain, because nothing was signed. One after the signature
+        would leave a note, and the payer could not simply deposit and try again.
+        """
+        action, *others = actions
+        if others or not isinstance(action, Pay | Withdraw) or not self._is_to_other(action):
+            return
+        if await self._obstacle(action) is None:
+            return
+        if last := self._submitter.lately.last():  # it may be about to free the money
+            with suppress(ClientFault):
+                await super()._executed(last, SETTLING_S_MAX)
+        if found := await self._obstacle(action):
+            raise OrderRejected(*found, [(0, found[0])])
+
+    async def _obstacle(self, action: Pay | Withdraw) -> tuple[str, str, str] | None:
+        """The code, the reason and the next step if the node's state would reject a payment."""
+        if (await self.account(self.address)).free(action.token) < action.units:
+            is_withdrawal = isinstance(action, Withdraw)
+            found = await self._shortfall(action.token, action.units, is_withdrawal=is_withdrawal)
+            return FUNDS, *found
+        if isinstance(action, Pay) and not await self._can_receive(action.to):
+            reason = "an account cannot pay itself, or an address that has never received a deposit"
+            return UnknownRecipient.code, reason, UnknownRecipient.advice
+        return None
+
+    async def _can_receive(self, address: bytes) -> bool:
+        try:
+            await self.account(address)
+        except RefusedByNode as fault:
+            if fault.code != UnknownAccount.code:
+                raise
+            return False
+        return address != self.address
+
+    # The end of a note
+
+    async def _executed(
+        self, given: Submission | bytes | str, deadline_s: float | None
+    ) -> EnvelopeView:
+        """See `Outcomes`. An outcome that reaches the program ends the note of its payment."""
+        intent = self._intent_of(given)
+        if intent is None or (payment := self._unconfirmed.find(intent)) is None:
+            return await super()._executed(given, deadline_s)
+        notes = self.wallet.withdrawals
+        try:
+            found = await super()._executed(given, deadline_s)
+            if not found.rejections:
+                notes.settle(payment.record)
+            elif await self._is_rejected(payment, intent.current):
+                notes.end(payment.record)
+            else:
+                return found
+            self._unconfirmed.remove(intent)
+            return found
+        except ClientFault as fault:
+            fault.add_note(_SAFE_TO_REPEAT)
+            raise
+        finally:
+            notes.release(payment.record)
+
+    async def _rejection(
+        self, given: Submission | bytes | str, done: EnvelopeView
+    ) -> OrderRejected:
+        """See `Outcomes`. It also says if the payment's note has stayed."""
+        fault = await super()._rejection(given, done)
+        if self._unconfirmed.find(self._intent_of(given)) is not None:
+            fault.add_note(_ONE_WITNESS)
+        return fault
+
+    @asynccontextmanager
+    async def _ending(self, payment: NotedPayment, identity: bytes) -> AsyncIterator[None]:
+        """Delete a note after the body. If that raises, the note stays, unless nodes show that the
+        payment has used its nonce and moved no money."""
+        notes = self.wallet.withdrawals
+        try:
+            yield
+            notes.settle(payment.record)
+        except OrderRejected as fault:  # perhaps of another envelope
+            if await self._is_rejected(payment, self._submitter.lately.newest(identity)):
+                notes.end(payment.record)
+            elif payment.is_to_other:
+                fault.add_note(_ONE_WITNESS)
+            raise
+        finally:
+            notes.release(payment.record)
+
+    async def _is_rejected(self, payment: NotedPayment, identity: bytes) -> bool:
+        """Whether enough nodes show a payment as rejected, and none as made.
+
+        One node could say so of a payment that was made, and have it made twice. That would cost
+        nothing if the money stays with its owner.
+        """
+        views = await self._submitter.delivery.views(identity)
+        executed = [one for one in views if one.state in EXECUTED]
+        is_enough = len(executed) >= (WITNESSES_MIN if payment.is_to_other else 1)
+        return is_enough and all(one.rejections for one in executed)

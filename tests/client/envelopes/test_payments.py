@@ -1,0 +1,224 @@
+"""A payment is made at most once, whatever a node answers and however often it is repeated."""
+
+from contextlib import suppress
+
+import pytest
+
+from outcry.client import (
+    ClientFault,
+    OrderRejected,
+    OutcomeUnknown,
+    PaymentInDoubt,
+    RefusedByNode,
+    Wallet,
+    payments,
+)
+from outcry.client.envelopes.intents import read_envelope
+from outcry.client.synchronous import Trader
+from outcry.exchange.types.actions import Pay
+from outcry.testing import local_node
+from tests.lying.messages import answer
+from tests.lying.proxy import LyingNode, honest
+
+DOLLAR, USD = 1, 10**6  # its number, and its units
+
+
+@pytest.fixture(scope="module")
+def proxy():
+    with local_node() as node, LyingNode(node) as liar:
+        yield liar
+
+
+class Scene:
+    """A payer with 1,000 USD and a wallet's file. Each `program` loads that anew."""
+
+    def __init__(self, liar, file):
+        self.liar, self.file, liar.script = liar, file, honest
+        self.payer, self.payee = liar.node.wallet(USD=1_000), liar.node.wallet(XOM=1)
+        self.payer.save(file, "secret", light=True)
+        with self.program() as trader:
+            trader.confirm(trader.authorize())
+        liar.captured.clear()
+
+    def program(self, *urls):
+        return Trader.connect([self.liar.url, *urls], Wallet.load(self.file, "secret"), busy_s=0)
+
+    def pay(self, amount=100, *urls, **options):
+        with self.program(*urls) as trader:
+            sent = trader.pay("USD", amount, self.payee.account, **options)
+            trader.confirm(sent)
+        return sent
+
+    def paid(self):
+        """The payee's dollars, once the node has passed on all that it has held back."""
+        self.liar.deliver_all()
+        balances = self.liar.truth(f"/v1/accounts/{self.payee.address}")["balances"]
+        return next(one["free"] for one in balances if one["symbol"] == "USD") // USD
+
+    def notes(self):
+        return list(self.file.parent.glob("*.under-way/*.json"))
+
+
+@pytest.fixture
+def scene(proxy, tmp_path):
+    return Scene(proxy, tmp_path / "wallet.json")
+
+
+def denying(code, *, forwards, hides=True):
+    """A node that refuses each envelope. If it `hides` them, it knows of none afterwards."""
+
+    def script(request):
+        if request.envelopes:
+            if forwards:
+                request.forward()
+            return request.denied(code)
+        is_hidden = hides and request.path.startswith("/v1/envelopes/")
+        return request.denied("E404") if is_hidden else None
+
+    return script
+
+
+def showing_outcome(**fields):
+    def script(request):
+        is_outcome = request.path.startswith("/v1/envelopes/")
+        return answer(request.forward().json() | fields) if is_outcome else None
+
+    return script
+
+
+@pytest.mark.parametrize("forwards", [True, False])
+@pytest.mark.parametrize("code", ["E020", "E103", "E104", "E105", "E109", "E117", "E237"])
+def test_all_signatures_after_false_refusals_have_one_nonce(scene, code, forwards):
+    scene.liar.script = denying(code, forwards=forwards)
+    for _ in range(2):
+        with scene.program() as trader, pytest.raises(ClientFault):
+            trader.pay("USD", 100, scene.payee.account)
+    scene.liar.script = honest
+    with suppress(PaymentInDoubt):  # its note has only the first and the newest signatures
+        assert scene.pay().begun_ms is not None
+    assert len({read_envelope(wire).nonce for wire in scene.liar.captured}) == 1
+    assert scene.paid() == 100
+
+
+@pytest.mark.parametrize("code", ["E103", "E104"])
+def test_a_call_finds_its_own_envelope_that_a_node_has_denied(scene, code):
+    scene.liar.script = denying(code, forwards=True, hides=False)
+    scene.pay()
+    assert (scene.paid(), scene.notes()) == (100, [])
+
+
+def test_a_renewal_of_the_key_keeps_the_nonce(scene):
+    with scene.program() as trader:
+        trader.confirm(trader.authorize(valid_s=1))
+        scene.liar.node.advance(2)
+        scene.liar.captured.clear()
+        trader.confirm(trader.batch([Pay(DOLLAR, USD, scene.payee.account)]))
+        assert trader.key_renewals == 1
+    refused, _, accepted = scene.liar.captured
+    assert read_envelope(refused).nonce == read_envelope(accepted).nonce
+    assert scene.paid() == 1
+
+
+@pytest.mark.parametrize(
+    "lie", [{"state": "rejected", "code": "E104"}, {"rejections": [[0, "E105"]]}]
+)
+def test_a_false_outcome_does_not_make_a_repetition_pay_again(scene, lie):
+    scene.liar.script = showing_outcome(**lie)
+    for _ in range(3):
+        with pytest.raises((OutcomeUnknown, OrderRejected)):
+            scene.pay()
+    assert scene.paid() == 100
+    scene.liar.script = honest
+    assert scene.pay().begun_ms is not None
+    assert scene.pay().begun_ms is None
+    assert (scene.paid(), scene.notes()) == (200, [])
+
+
+@pytest.mark.long
+def test_a_payment_counts_only_once_a_proof_shows_its_nonce(scene):
+    def script(request):
+        if request.envelopes:
+            return scene.liar.acknowledged(request)
+        if request.path.startswith("/v1/envelopes/"):
+            done = {"state": "executed", "height": 1, "position": 0, "code": "", "rejections": []}
+            return answer(done | {"id": request.path.rpartition("/")[2]})
+        return None
+
+    scene.liar.script = script
+    with pytest.raises(OutcomeUnknown, match="does not show it"):
+        scene.pay()
+    scene.liar.script = honest
+    scene.pay()
+    assert scene.paid() == 100
+
+
+def test_a_payment_that_lacks_money_or_a_payee_is_not_signed_and_can_be_made_later(scene):
+    with pytest.raises(OrderRejected) as short:
+        scene.pay(2_000)
+    scene.liar.node.deposit(scene.payer.address, USD=1_000)
+    scene.payee = Wallet.create()
+    with pytest.raises(OrderRejected) as unknown:
+        scene.pay(2_000)
+    assert (short.value.code, unknown.value.code, scene.liar.captured) == ("E105", "E252", {})
+    scene.liar.node.deposit(scene.payee.address, XOM=1)
+    scene.pay(2_000)
+    assert scene.paid() == 2_000
+
+
+@pytest.mark.parametrize(("nodes", "notes"), [(1, 1), (2, 0)])
+def test_a_rejection_ends_a_note_only_if_two_nodes_show_it(scene, nodes, notes):
+    others = [scene.liar.node.url][: nodes - 1]
+    actions = [Pay(DOLLAR, 2_000 * USD, scene.payee.account)] * 2
+    with (
+        scene.program(*others) as trader,
+        pytest.raises(OrderRejected) as rejected,
+        trader.once(actions) as sent,
+    ):
+        trader.confirm(sent)
+    assert len(scene.notes()) == notes
+    assert str(getattr(rejected.value, "__notes__", "")).count("--another") == notes
+
+
+def test_a_rejected_transfer_to_an_own_account_can_simply_be_repeated(scene):
+    with scene.program() as trader:
+        with pytest.raises(OrderRejected):
+            trader.confirm(trader.transfer("USD", 2_000, 1))
+        scene.liar.node.deposit(scene.payer.address, USD=1_000)
+        trader.confirm(trader.transfer("USD", 2_000, 1))
+    assert scene.notes() == []
+
+
+def test_a_noted_payment_is_never_signed_with_another_key(scene):
+    scene.liar.script = denying("E105", forwards=False)
+    with pytest.raises(RefusedByNode):
+        scene.pay()
+    scene.liar.script = honest
+    scene.payer.with_new_trading_key().save(scene.file, "secret", replace=True, light=True)
+    with scene.program() as trader:
+        trader.confirm(trader.authorize())
+    with pytest.raises(PaymentInDoubt, match="--another"):
+        scene.pay()
+    assert scene.paid() == 100
+    scene.pay(another=True)
+    assert (scene.paid(), scene.notes()) == (200, [])
+
+
+def test_equal_payments_that_nobody_waits_for_are_all_made_and_leave_no_notes(scene, monkeypatch):
+    monkeypatch.setattr(payments, "UNCONFIRMED_ITEMS_MAX", 2)
+    for _ in range(2):
+        with scene.program() as trader:
+            for _ in range(3):
+                trader.pay("USD", 1, scene.payee.account)
+            assert len(scene.notes()) == 2
+    assert (scene.paid(), scene.notes()) == (6, [])
+
+
+def test_a_purpose_identifies_a_call_whose_actions_differ(scene):
+    for units in USD, 2 * USD:
+        with (
+            suppress(InterruptedError),
+            scene.program() as trader,
+            trader.once([Pay(DOLLAR, units, scene.payee.account)], purpose="invoice 7"),
+        ):
+            raise InterruptedError
+    assert scene.paid() == 1
