@@ -102,6 +102,7 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.client.orders.results import PlacedOrder as PlacedOrder
     from outcry.client.phrase import phrase_of as phrase_of
     from outcry.client.phrase import wallet_of as wallet_of
+    from outcry.client.queries.term_sheets import TermSheet as TermSheet
     from outcry.client.stream import Stream as Stream
     from outcry.client.stream import StreamStatistics as StreamStatistics
     from outcry.client.stream import Update as Update
@@ -109,7 +110,6 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.client.talk import room_name as room_name
     from outcry.client.terms.faults import TermsContradicted as TermsContradicted
     from outcry.client.terms.faults import TermsUnconfirmed as TermsUnconfirmed
-    from outcry.client.terms.sheets import TermSheet as TermSheet
     from outcry.client.trader import Trader as Trader
     from outcry.client.trader import TraderStatistics as TraderStatistics
     from outcry.client.viewer import Viewer as Viewer

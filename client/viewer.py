@@ -62,8 +62,8 @@ if TYPE_CHECKING:  # methods that need more than answers import it: see `client.
     from outcry.client.markets.known_tokens import KnownTokens
     from outcry.client.prices.limits import Limits
     from outcry.client.prices.price_check import PriceCheck
+    from outcry.client.queries.term_sheets import ShownSheets, TermSheet
     from outcry.client.stream import Stream
-    from outcry.client.terms.sheets import ShownSheets, TermSheet
     from outcry.client.transport.http import HttpStatistics, Nodes
     from outcry.exchange.types.genesis import StakingGenesis, Token
     from outcry.exchange.types.network import NetworkGenesis
@@ -123,7 +123,7 @@ class Viewer(Listener, AccountOrderQueries, ViewerFeatures):
 
     @cached_property
     def _shown(self) -> ShownSheets:
-        from outcry.client.terms.sheets import ShownSheets
+        from outcry.client.queries.term_sheets import ShownSheets
 
         return ShownSheets()
 
@@ -324,7 +324,7 @@ class Viewer(Listener, AccountOrderQueries, ViewerFeatures):
         "offer:ACCOUNT:5", "purchase:12" or "payout-fee:LINK". The sheet prints in plain figures,
         and has a `fingerprint` for `accept_terms`.
         """
-        from outcry.client.terms.sheets import read_sheet
+        from outcry.client.queries.term_sheets import read_sheet
 
         return await read_sheet(self, subject)
 

@@ -4,8 +4,8 @@ from outcry.answers.orders import OfferView, PrivateTradeView
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
 from outcry.client.orders.placing import Orders
+from outcry.client.queries.term_sheets import offer_sheet
 from outcry.client.terms.guard import TermsGuard
-from outcry.client.terms.sheets import offer_sheet
 from outcry.client.viewer import ROWS_DEFAULT
 from outcry.exchange.types.actions import Accept, Offer, Side
 

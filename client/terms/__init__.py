@@ -1,1 +1,1 @@
-"""Terms that a signature depends on and that only nodes can tell, and how they are confirmed."""
+"""Confirms the terms that a signature depends on, and that only nodes can tell."""

@@ -1,8 +1,8 @@
 """The methods with which a trader confirms terms ahead of its orders."""
 
+from outcry.client.queries.term_sheets import TermSheet
 from outcry.client.terms.faults import TermsContradicted
 from outcry.client.terms.guard import TermsGuard
-from outcry.client.terms.sheets import TermSheet
 from outcry.client.viewer import Viewer
 
 

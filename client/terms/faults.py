@@ -1,7 +1,7 @@
 """Why nothing is signed with a term sheet."""
 
 from outcry.client.faults import ClientFault
-from outcry.client.terms.sheets import PAYOUT_FEE, TermSheet
+from outcry.client.queries.term_sheets import PAYOUT_FEE, TermSheet
 
 
 class TermsUnconfirmed(ClientFault, code="E555"):

@@ -16,11 +16,11 @@ import trio
 from outcry.client.faults import ClientFault, RecordUnusable
 from outcry.client.logs import get_logger
 from outcry.client.pinning.network import NetworkPin
-from outcry.client.terms import sheets
+from outcry.client.queries import term_sheets as sheets
+from outcry.client.queries.term_sheets import TermSheet
 from outcry.client.terms.faults import TermsContradicted, TermsUnconfirmed
 from outcry.client.terms.records import TermRecords
 from outcry.client.terms.references import MARKET, TOKEN, Reference, references
-from outcry.client.terms.sheets import TermSheet
 from outcry.client.terms.witnesses import chain_proves, two_nodes_agree
 from outcry.client.viewer import Viewer
 from outcry.client.wallet import Wallet

@@ -6,9 +6,9 @@ Each sheet is kept under its subject and under its number, so a node can change 
 from dataclasses import replace
 from hashlib import blake2b
 
+from outcry.client.queries.term_sheets import TermSheet
 from outcry.client.store import RecordStore
 from outcry.client.terms.faults import TermsContradicted
-from outcry.client.terms.sheets import TermSheet
 from outcry.client.terms.witnesses import contradiction
 from outcry.client.wallet import Wallet
 

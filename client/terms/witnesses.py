@@ -11,8 +11,8 @@ import trio
 from outcry.client.evm.chain import BROKEN_TOKEN_FAULTS
 from outcry.client.evm.rpc import Rpc
 from outcry.client.faults import NodeMisbehaved
+from outcry.client.queries.term_sheets import TermSheet
 from outcry.client.terms.faults import TermsContradicted
-from outcry.client.terms.sheets import TermSheet
 from outcry.client.viewer import Viewer
 from outcry.exchange.types.network import TokenContract
 from outcry.primitives.evm.calldata import calldata

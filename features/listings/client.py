@@ -10,7 +10,7 @@ from outcry.client.envelopes.submission import Submission
 from outcry.client.faults import AmountOffGrid
 from outcry.client.markets.words import market_symbol
 from outcry.client.namespace import TraderNamespace
-from outcry.client.terms.sheets import spot_sheet
+from outcry.client.queries.term_sheets import spot_sheet
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.exchange.types.genesis import Market
 from outcry.features.amm.types.actions import OpenMarketWithPoolFee

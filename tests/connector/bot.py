@@ -13,7 +13,7 @@ from outcry.client.store import wallet_store
 from outcry.connector.api import now_ms
 from outcry.connector.keys import Profile
 from outcry.connector.service import JOIN_S, open_connector
-from tests.trusting import accept_any
+from tests.client.terms.trusting import accept_any
 from tests.waiting import WAIT_S
 
 

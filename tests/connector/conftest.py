@@ -7,8 +7,8 @@ from outcry.client.store import wallet_store
 from outcry.client.wallet import AUTHORIZED_S
 from outcry.connector.account import sender
 from outcry.primitives import keystore
+from tests.client.terms.trusting import accept_any
 from tests.connector.bot import profile_in, running
-from tests.trusting import accept_any
 from tests.waiting import WAIT_S
 
 

@@ -25,9 +25,9 @@ from outcry.node.exits import Exit
 from outcry.node.faults import NetworkBusy, NotReady
 from outcry.node.genesis.document import load_genesis
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
+from tests.client.terms.trusting import accept_any
 from tests.devnet.newer_release import FOLLOWING, Greet, in_package, newer_release
 from tests.devnet.scenarios import start_load
-from tests.trusting import accept_any
 from tests.waiting import recorded_block
 
 pytestmark = pytest.mark.cluster

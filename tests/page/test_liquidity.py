@@ -13,13 +13,13 @@ from outcry.client.synchronous import Trader
 from outcry.devnet.cluster import Cluster
 from outcry.exchange.envelope import Scope
 from outcry.testing import local_node
+from tests.client.terms.trusting import accept_any
 from tests.features.tokens import journey
 from tests.page.browser import PHONE, serious_faults
 from tests.page.test_money import ROLLUP_MS, expect_free
 from tests.page.test_pages import fits
 from tests.page.trading import Form, cell, fact, number, press, rows, show
 from tests.page.wallet import funded
-from tests.trusting import accept_any
 from tests.waiting import wait_until
 
 FUNDS = {"USD": 10_000, "XOM": 10_000, "ETH": 10}

@@ -13,9 +13,9 @@ from playwright.sync_api import expect
 from outcry.client import Wallet
 from outcry.client.synchronous import Trader
 from outcry.devnet.steering import steer
+from tests.client.terms.trusting import accept_any
 from tests.page.browser import PHONE, serious_faults
 from tests.page.wallet import funded_many
-from tests.trusting import accept_any
 from tests.waiting import wait_until
 
 STALE = re.compile("stale")

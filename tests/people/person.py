@@ -23,8 +23,8 @@ from outcry.node.keys import create_keys
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.testing import local_node
 from tests.client.notes.pool_network import Forger
+from tests.client.terms.trusting import accept_any
 from tests.features.funds.local_fund import FUND, MARKET, open_fund
-from tests.trusting import accept_any
 
 FUNDS = {"USD": 20_000, "XOM": 50_000, "ETH": 2}
 TURN_MS = 600_000

@@ -37,11 +37,11 @@ from outcry.settlement import Deployer, dev_key
 from outcry.storage import QUERY_ROWS_MAX, Index
 from outcry.storage.history.database import HISTORY_SUFFIX
 from outcry.storage.segments.files import SEGMENTS_SUFFIX
+from tests.client.terms.trusting import accept_any
 from tests.rehearsal.checks import Failure
 from tests.soak import checks, steps, users
 from tests.soak.report import MB, Kill, Report, Sample, Size, say
 from tests.soak.validator import AGREEMENT, MAIN, NAME, POLL_S, WAIT_S_MAX, WORKERS, Validator
-from tests.trusting import accept_any
 
 ARCHIVE = "g0"
 ACCOUNTS = 20

@@ -2,7 +2,7 @@
 
 from typing import TYPE_CHECKING
 
-from outcry.client.terms.sheets import TermSheet, number_in, token_sheet
+from outcry.client.queries.term_sheets import TermSheet, number_in, token_sheet
 
 if TYPE_CHECKING:
     from outcry.client.viewer import Viewer

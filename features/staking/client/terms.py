@@ -2,7 +2,7 @@
 
 from typing import TYPE_CHECKING
 
-from outcry.client.terms.sheets import TermSheet
+from outcry.client.queries.term_sheets import TermSheet
 
 if TYPE_CHECKING:
     from outcry.client.viewer import Viewer

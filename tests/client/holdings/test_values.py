@@ -14,7 +14,7 @@ from outcry.node.risk import prices
 from outcry.node.settlement import claims
 from outcry.node.settlement.observer import Observer
 from outcry.testing import local_node
-from tests.trusting import accept_any
+from tests.client.terms.trusting import accept_any
 from tests.waiting import wait_until
 
 USD, DAY_S = 10**6, 86_400

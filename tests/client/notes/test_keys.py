@@ -12,8 +12,8 @@ from outcry.privacy import keys as proving_keys
 from outcry.privacy.keys import ProvingKeys, kept_at
 from tests.client.notes.pool_network import USD
 from tests.client.notes.shared import _net, _payee, _shared_pool, _viewer, held  # noqa: F401
+from tests.client.terms.trusting import accept_any
 from tests.features.funds.local_fund import open_fund
-from tests.trusting import accept_any
 
 KEPT_KEYS = keys.kept_keys
 

@@ -5,7 +5,7 @@ from contextlib import ExitStack
 import pytest
 
 from outcry.client.synchronous import Trader
-from tests.trusting import accept_any
+from tests.client.terms.trusting import accept_any
 
 MARKET = "XOM-USD"
 XOM, USD = 10**8, 10**6

@@ -9,7 +9,7 @@ from outcry.client import RefusedByNode, Trader
 from outcry.devnet.live.shop.bots import open_shop, take_turns
 from outcry.devnet.live.shop.samples import SAMPLES, WALLPAPER
 from outcry.features.marketplace.types.discussions import discussion_room
-from tests.trusting import accept_any
+from tests.client.terms.trusting import accept_any
 
 pytestmark = pytest.mark.outcry(realtime=True)
 

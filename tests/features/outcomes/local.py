@@ -14,9 +14,9 @@ from outcry.client.synchronous import Trader
 from outcry.exchange.types.scopes import Scope
 from outcry.features.feeds.rules import Feeds
 from outcry.features.feeds.types.actions import AddFeeds, FeedReport
+from tests.client.terms.trusting import accept_any
 from tests.features.feeds.world import RAIN
 from tests.features.outcomes.world import move
-from tests.trusting import accept_any
 
 
 @contextmanager

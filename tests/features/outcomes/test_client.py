@@ -14,9 +14,9 @@ from outcry.features.feeds.service.views import feed_view
 from outcry.features.feeds.types.records import Feed
 from outcry.features.outcomes.client.tickets import NoOutcomeOffer
 from outcry.features.outcomes.client.values import answer_of, contracts_of, price_ticks, target_of
+from tests.client.terms.trusting import accept_any
 from tests.features.feeds.world import MATCH, RAIN
 from tests.features.outcomes.local import add_feed, operator_wallet, trader_of
-from tests.trusting import accept_any
 
 PAGE = (Path(__file__).parents[3] / "docs/feeds/outcomes.md").read_text()
 NUMBER, CHOICE = (feed_view(None, Feed(1, terms, 0)) for terms in (RAIN, MATCH))

@@ -5,9 +5,9 @@ import trio
 
 from outcry.client import Trader
 from outcry.devnet.live.outcome_markets import PERIOD_MS, renew_outcomes
+from tests.client.terms.trusting import accept_any
 from tests.features.outcomes import local
 from tests.features.outcomes.world import buy
-from tests.trusting import accept_any
 
 pytestmark = pytest.mark.long
 

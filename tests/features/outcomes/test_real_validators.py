@@ -18,6 +18,7 @@ from outcry.devnet.steering import hold_first_prices, set_fault
 from outcry.exchange.types.scopes import Scope
 from outcry.features.feeds.types.actions import AddFeeds
 from outcry.features.outcomes.types.actions import OpenIndexOutcome, OpenOutcome
+from tests.client.terms.trusting import accept_any
 from tests.devnet.conftest import new_cluster
 from tests.features.feeds.source_server import (
     FORECAST,
@@ -34,7 +35,6 @@ from tests.features.feeds.source_server import (
 )
 from tests.features.outcomes.local import send
 from tests.features.outcomes.world import buy
-from tests.trusting import accept_any
 from tests.waiting import WAIT_S
 
 pytestmark = pytest.mark.cluster

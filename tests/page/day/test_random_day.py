@@ -13,12 +13,12 @@ from outcry.client import Wallet
 from outcry.client.synchronous import Trader
 from outcry.devnet.cluster import Cluster
 from outcry.testing import local_node
+from tests.client.terms.trusting import accept_any
 from tests.page.browser import WAIT_MS
 from tests.page.day.episodes import BTC, ETH, MARKETS, REPEATABLE, SPOT, end_of_market
 from tests.page.day.expected import FORCED, Expected
 from tests.page.wallet import BrowserWallet, connect, install
 from tests.sizes import sized
-from tests.trusting import accept_any
 
 NOTICES_MAX = 3
 LOOK_MS = 200

@@ -11,10 +11,10 @@ from outcry.client import Wallet
 from outcry.client.synchronous import Trader
 from outcry.exchange.envelope import Scope
 from outcry.features.marketplace.client.drafts import DraftVariant, ListingDraft
+from tests.client.terms.trusting import accept_any
 from tests.page.browser import serious_faults
 from tests.page.test_pages import fits
 from tests.page.trading import press
-from tests.trusting import accept_any
 
 ADDRESS = "Erika Mustermann\nHeidestraße 17\n51147 Köln"
 

@@ -26,7 +26,7 @@ from outcry.routing.venues import outcry as venue_module
 from outcry.routing.venues.outcry import OutcryVenue, with_room
 from outcry.routing.venues.uniswap_v2 import ProductPool
 from outcry.testing import local_node
-from tests.trusting import accept_any
+from tests.client.terms.trusting import accept_any
 
 ONE, DOLLAR, LOT, GAS_MAX = 10**18, 10**6, 10**16, 4_000_000
 

@@ -12,8 +12,8 @@ from outcry.features.notes.client.progress import SIGNING
 from outcry.testing import local_node
 from tests.cli.conftest import outcry  # noqa: F401
 from tests.client.notes.pool_network import Forger
+from tests.client.terms.trusting import accept_any
 from tests.features.funds.local_fund import open_fund
-from tests.trusting import accept_any
 
 
 @pytest.fixture(scope="module")

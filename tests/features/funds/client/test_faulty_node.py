@@ -10,9 +10,9 @@ from outcry.features.funds.client.joining import QueueJoiner
 from outcry.features.funds.service import views
 from outcry.storage import Index
 from outcry.storage.faults import QueriesBusy
+from tests.client.terms.trusting import accept_any
 from tests.features.funds.client.test_shares import SIZE, interrupt, shares_of
 from tests.features.funds.local_fund import FUND
-from tests.trusting import accept_any
 
 
 @pytest.mark.long

@@ -22,8 +22,8 @@ from outcry.features.notes.lib.keys import ViewingKey
 from outcry.features.notes.lib.records import GIVEN_UP
 from outcry.features.notes.lib.texts import FUND_TRADE
 from outcry.features.notes.service.faults import ProofRefused
+from tests.client.terms.trusting import accept_any
 from tests.features.funds.local_fund import FUND, resolve
-from tests.trusting import accept_any
 from tests.wallet_records import damaged, full_disk
 
 SIZE = 10**9  # 100 of each token

@@ -9,7 +9,7 @@ from outcry.exchange.types.genesis import PPM
 from outcry.features.staking.service import directory
 from outcry.node.keys import create_keys
 from outcry.testing import local_node
-from tests.trusting import accept_any
+from tests.client.terms.trusting import accept_any
 
 EPOCH_S = 86_400  # of a local node
 XOM = 10**8
