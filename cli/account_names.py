@@ -1,10 +1,11 @@
 """Accounts by name or address, in every command that takes one."""
 
 import re
+import sys
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from outcry.cli.output import say
+from outcry.cli.output import confirm, progress_paused, say
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
@@ -46,16 +47,33 @@ def check_who(who: str) -> None:
 
 
 async def address_of(viewer: "Viewer", who: str) -> bytes:
-    """The main account with this name, or the one at this address.
+    """The main account that provably has this name, or the one at this address.
 
-    Errors: `InvalidKey`, `RefusedByNode` (E474) for an unknown name.
+    If the opened wallet knows the name as another account's, the user is asked.
+    Errors: those of `names.account_of`; Abort.
     """
-    return await viewer.names.account_of(bare(who).removeprefix("@"))
+    from outcry.cli.connect import opened_wallet
+    from outcry.client import NameChanged
+
+    name, wallet = bare(who).removeprefix("@"), opened_wallet()
+    try:
+        return await viewer.names.account_of(name, wallet=wallet)
+    except NameChanged as changed:
+        if not sys.stdin.isatty():
+            raise
+        with progress_paused():
+            say(changed.sentence)
+            confirm("Has the owner told you the new address, and do you want to use it?")
+        return await viewer.names.account_of(name, wallet=wallet, accept=changed.now)
+
+
+async def shown_address(viewer: "Viewer", who: str) -> bytes:
+    """The same on the node's word, for an account that is only shown."""
+    return await viewer.names.look_up(bare(who).removeprefix("@"))
 
 
 async def receiver_of(viewer: "Viewer", who: str) -> bytes:
-    """The same for an account that receives something. The address behind a name is the word of one
-    node, so it is printed. Errors: those of `address_of`."""
+    """Like `address_of`, and print the address behind a name: this account receives something."""
     from outcry.primitives.secp256k1 import checksum_address
 
     found = await address_of(viewer, who)
@@ -82,6 +100,6 @@ def shown_account(
 
     async def find(viewer: "Viewer") -> tuple[bytes, int]:
         await warn_by_node(viewer)
-        return (await address_of(viewer, wanted), 0) if wanted else (own, int(account))
+        return (await shown_address(viewer, wanted), 0) if wanted else (own, int(account))
 
     return find

@@ -19,6 +19,7 @@ from outcry.cli.options import (
     is_number,
     known_chain,
     known_network,
+    known_vault,
     wallet_passphrase,
 )
 from outcry.cli.output import (
@@ -39,6 +40,7 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
     from outcry.client import RefusedByNode, Submission, TermSheet, Trader, Viewer, Wallet
+    from outcry.client.pinning.network import NetworkPin
 
 T = TypeVar("T")
 
@@ -46,6 +48,7 @@ UNREACHABLE_S_MAX = 600  # a command that waits gives up if no node answers for 
 RECONNECT_PAUSE_S = 1.0
 
 _UNCHECKED: "list[Wallet]" = []  # the opened wallet, until its warnings are printed
+_OPENED: "list[Wallet]" = []  # the opened wallet, whose pins hold for viewers, too
 _ALLOWS_UNRECORDED = [False]
 
 
@@ -62,6 +65,7 @@ def open_wallet(path: Path) -> "Wallet":
     with progress("opening the wallet"):
         wallet = Wallet.load(path, given, allow_unrecorded=allows_unrecorded())
     check_later(wallet)
+    _OPENED[:] = [wallet]
     return wallet
 
 
@@ -82,6 +86,11 @@ def check_later(wallet: "Wallet | None") -> None:
     _UNCHECKED[:] = [wallet] if wallet else []
 
 
+def opened_wallet() -> "Wallet | None":
+    """The wallet that this command has opened, if any."""
+    return _OPENED[0] if _OPENED else None
+
+
 async def warn_by_node(viewer: "Viewer") -> None:
     """Print the warnings about the opened wallet, unless that was done.
 
@@ -99,6 +108,7 @@ def warn_at_end() -> None:
         wallet = _UNCHECKED.pop()
         warn([line for find in stored_warnings for line in find(wallet)])
     WARNINGS.clear()
+    _OPENED.clear()
 
 
 def whose(address: str | None, account: str, wallet: Path) -> tuple[bytes, int]:
@@ -118,12 +128,36 @@ def whose(address: str | None, account: str, wallet: Path) -> tuple[bytes, int]:
 async def open_viewer(node: str, network: bytes | None = None) -> "AsyncIterator[Viewer]":
     """A reader's view of the network with the id `network`, or of the one in the environment.
 
-    Errors: those of `Viewer.connect`.
+    If neither names one, it has to be the network that the opened wallet has pinned.
+    Errors: those of `Viewer.connect` and `NetworkPin.check`.
     """
     from outcry.client import Viewer
 
     async with Viewer.connect(endpoints(node), network=network or known_network()) as viewer:
+        if network is None and (wallet := opened_wallet()):
+            await check_pin(viewer, wallet)
         yield viewer
+
+
+async def check_pin(viewer: "Viewer", wallet: "Wallet", evm: str = "") -> "NetworkPin":
+    """Compare a viewer's network with the wallet's. Errors: those of `NetworkPin.check`."""
+    from outcry.client.pinning.network import Naming, NetworkPin
+
+    pin = NetworkPin(wallet, viewer.genesis, chain_endpoints(evm) if evm else known_chain())
+    await pin.check(viewer._nodes, Naming(known_network(), known_vault(), _network_question()))
+    return pin
+
+
+def _network_question() -> "Callable[[], str] | None":
+    """How the user is asked to name the network; None without a terminal."""
+
+    def ask_network() -> str:
+        with progress_paused():
+            say("this wallet has no network yet, and a node could show you a thief's vault")
+            say("take the answer from the network's founders, not from a node; you are asked once")
+            return str(typer.prompt("The network's id, or its vault's address", err=True))
+
+    return ask_network if sys.stdin.isatty() else None
 
 
 ANNOUNCED_DAYS = 3  # before a trading key expires, commands say so
@@ -136,11 +170,30 @@ def ask(node: str, work: "Callable[[Viewer], Awaitable[T]]") -> T:
     """
     from outcry.client.glance import TakesLonger, glance
 
+    async def checked(viewer: "Viewer") -> T:
+        if not known_network() and _contradicts_pin(viewer.network):
+            raise TakesLonger("the vault may name the network")
+        return await work(viewer)
+
     try:
-        return glance(endpoints(node)[0], work, network=known_network())
+        return glance(endpoints(node)[0], checked, network=known_network())
     except TakesLonger:
         pass  # now with retries, the other nodes, and a full error message
     return as_viewer(node, work)
+
+
+def _contradicts_pin(network: bytes) -> bool:
+    """Whether the opened wallet has pinned another network, or its record is damaged."""
+    if (wallet := opened_wallet()) is None:
+        return False
+    from outcry.client.faults import NetworkMismatch, RecordUnusable
+    from outcry.client.pinning.records import is_pinned
+
+    try:
+        is_pinned(wallet, network)
+    except (NetworkMismatch, RecordUnusable):
+        return True
+    return False
 
 
 def as_viewer(node: str, work: "Callable[[Viewer], Awaitable[T]]") -> T:
@@ -197,8 +250,9 @@ async def open_trader(
     network: bytes | None = None,
     account: str = MAIN_ACCOUNT,
 ) -> "AsyncIterator[Trader]":
-    """A trader on the network with the id `network`, or on the one in the environment.
+    """A trader on the network that `network` or the environment names, else on the wallet's.
 
+    The wallet pins a named network, so `network` must never be a node's word.
     It acts for `account`: a number of the wallet's accounts, an address or a name. Its actions go
     through the vault if `speak_through_vault` was given an endpoint.
     Errors: those of `Trader.connect`; `InvalidKey`.
@@ -219,6 +273,8 @@ async def open_trader(
         evm=chain,
         evm_if_needed=known_chain(),
         network=known,
+        vault=known_vault(),
+        ask_network=_network_question(),
         on_busy=_print_busy,
         on_unsafe=_print_unsafe,
         approve_terms=ask_about_terms if sys.stdin.isatty() else None,

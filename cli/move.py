@@ -20,6 +20,7 @@ from outcry.cli.wallet.everything import UnwindOption, free_everything
 if TYPE_CHECKING:
     from outcry.client import Viewer, Wallet
     from outcry.client.moving import Moved, Staying
+    from outcry.exchange.types.successor import Moving
 
 app = App()
 
@@ -52,13 +53,18 @@ def move(
     if not evm:
         raise typer.BadParameter("this needs the chain; add --evm URL, or set OUTCRY_EVM")
 
+    opened, path = open_wallet(options.wallet), store_path(options.wallet, "move")
+
+    async def find() -> "Moving | None":
+        async with open_trader(options.node, opened, evm) as old:
+            return await moving.successor(old)
+
     with money_may_be_left():
-        named = as_viewer(options.node, moving.successor)
+        named = run(find)
     if named is None:
-        raise moving.NoSuccessor("this network has no successor; your money can stay")
+        raise moving.NoSuccessor("no final rollup block of this network names a successor")
     say(f"successor: network 0x{named.network.hex()}, vault {checksum_address(named.vault)}")
     say(f"this network runs until {instant(named.ends_ms)} at least")
-    opened, path = open_wallet(options.wallet), store_path(options.wallet, "move")
 
     async def free() -> None:
         async with open_trader(options.node, opened, evm) as old:
@@ -130,4 +136,4 @@ def _print_moved(moved: "list[Moved]", node: str) -> None:
             )
     if not moved:
         typer.echo("nothing is left in your accounts here; for notes see: outcry private balance")
-    typer.echo(f"from now on use --node {node}, and change OUTCRY_NETWORK if you have set it")
+    typer.echo(f"from now on use --node {node}, and unset OUTCRY_NETWORK and OUTCRY_VAULT")

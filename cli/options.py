@@ -21,6 +21,7 @@ from outcry.primitives.text.times import read_time
 ENDPOINTS_ITEMS_MAX = 32  # more in --node: wrong use
 CHAIN_ENDPOINTS_ITEMS_MAX = 16  # more in --evm: wrong use; as in the SDK and in settlement
 NETWORK_VARIABLE = "OUTCRY_NETWORK"
+VAULT_VARIABLE = "OUTCRY_VAULT"
 NETWORK_DIGITS = 64  # 32 bytes in hex, with or without 0x; another length is wrong use
 WALLET_PASSPHRASE_VARIABLE = "OUTCRY_WALLET_PASSPHRASE"  # if it differs from that of a node's keys
 NEW_PASSPHRASE_VARIABLE = "OUTCRY_NEW_PASSPHRASE"  # for a wallet that has one
@@ -71,8 +72,18 @@ def known_network() -> bytes | None:
     if not digits:
         return None
     if len(digits) != NETWORK_DIGITS or set(digits) - set(hexdigits):
-        raise typer.BadParameter(f"{NETWORK_VARIABLE} is not a network id; outcry status shows it")
+        raise typer.BadParameter(f"{NETWORK_VARIABLE} is not a network id; give its 64 hex digits")
     return bytes.fromhex(digits)
+
+
+def known_vault() -> bytes | None:
+    """The vault by which the environment names the network, if any. Errors: BadParameter."""
+    from outcry.client import InvalidKey, parse_address
+
+    try:
+        return parse_address(text) if (text := os.environ.get(VAULT_VARIABLE)) else None
+    except InvalidKey as fault:
+        raise typer.BadParameter(f"{VAULT_VARIABLE}: {fault.sentence}") from None
 
 
 def span(text: str) -> float:

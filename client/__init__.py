@@ -102,6 +102,11 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.client.orders.results import PlacedOrder as PlacedOrder
     from outcry.client.phrase import phrase_of as phrase_of
     from outcry.client.phrase import wallet_of as wallet_of
+    from outcry.client.pinning.faults import NameChanged as NameChanged
+    from outcry.client.pinning.faults import NameUnproven as NameUnproven
+    from outcry.client.pinning.faults import NetworkUnnamed as NetworkUnnamed
+    from outcry.client.pinning.faults import OtherNetwork as OtherNetwork
+    from outcry.client.pinning.faults import VaultUnproven as VaultUnproven
     from outcry.client.queries.term_sheets import TermSheet as TermSheet
     from outcry.client.stream import Stream as Stream
     from outcry.client.stream import StreamStatistics as StreamStatistics

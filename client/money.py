@@ -75,7 +75,7 @@ class Money(Withdrawing):
         `until_credited` is true, this protection lasts until `wait_credited` has seen the deposit.
 
         Errors: `InsufficientFunds`; `UnknownRecipient` for a subaccount that is not open;
-        `TokenUnpayable` if the vault could not pay the token back.
+        `TokenUnpayable` if the vault could not pay the token back; `NetworkUnnamed`.
         """
         number, parameters = self.known_tokens.find(token)
         units = amounts.units(amount, parameters)

@@ -9,7 +9,7 @@ call that was interrupted can be repeated, and deposits nothing twice. Only a no
 amounts, so no more is deposited than the chain shows that the wallet has gained.
 
 ClientFault
-  NoSuccessor     E197  the validators have not named this successor
+  NoSuccessor     E197  no final rollup block names this successor
   MoveUnpaid      E198  the old vault has not paid yet
 LocalFault
   MoveUnreadable  E199  the file of an interrupted move is damaged, or that of another move
@@ -25,8 +25,11 @@ import msgspec
 
 from outcry.answers.settlement import ClaimView
 from outcry.client import amounts
+from outcry.client.envelopes.proofs import counter_in
 from outcry.client.evm.chain import BROKEN_TOKEN_FAULTS, COIN
+from outcry.client.evm.rollups import RollupRoot, final_rollup, last_rollup
 from outcry.client.faults import ClientFault
+from outcry.client.pinning.roots import parts_of
 from outcry.client.store import RecordStore
 from outcry.client.trader import Trader
 from outcry.client.transport.polling import poll
@@ -34,15 +37,17 @@ from outcry.client.viewer import Viewer
 from outcry.client.wallet import Wallet
 from outcry.exchange.types.successor import MOVED, Moving
 from outcry.primitives.faults import LocalFault
-from outcry.primitives.text.mismatch import complaint
 
 PAID_DEADLINE_S: Final = 900.0  # then E198, and the same call goes on later
 
 
 class NoSuccessor(ClientFault, code="E197"):
-    """The node does not prove that the validators have named this successor."""
+    """No final rollup block names this successor, or no node proves what it names."""
 
-    advice = "send no money there, and ask another node: outcry vote list --node URL"
+    advice = (
+        "send no money there. If the vote is recent, repeat this after the next rollup block and "
+        "its dispute window, or else ask another node"
+    )
 
 
 class MoveUnpaid(ClientFault, code="E198"):
@@ -93,23 +98,40 @@ def _unheard(_step: str) -> None:
     """Nobody wants to hear."""
 
 
-async def successor(viewer: Viewer) -> Moving | None:
-    """The network that the validators have named under their signatures; None if there is none.
+async def successor(viewer: Trader) -> Moving | None:
+    """The network that the vault's newest final rollup block names; None if it names none.
 
-    Errors: `NoSuccessor`, `KeysUnproven`.
+    Signatures would not do, since a node can pass off retired keys as the present validators.
+    The wallet pins the successor beside its network.
+    Errors: `NoSuccessor`, `NoChain`, `NetworkUnnamed`.
     """
+    rpc = viewer.chain._rpc
+    await viewer._pin.require()  # a false network would name a false successor
+    last = await last_rollup(rpc, viewer.genesis.vault)
+    final = last and await final_rollup(rpc, viewer.genesis, last)
+    if last is None or final is None or (named := await _named_in(viewer, final)) is None:
+        return None
+    newest = await _named_in(viewer, last)
+    if newest is None or (newest.network, newest.vault) != (named.network, named.vault):
+        raise NoSuccessor("a rollup block that is not final yet names another successor")
+    viewer._pin.accept(successor=named.network)
+    return named
+
+
+async def _named_in(viewer: Viewer, rollup: RollupRoot) -> Moving | None:
+    """The successor in the state of a rollup block. Errors: `NoSuccessor`."""
     try:
-        found = await viewer.proven_counter(MOVED)
+        found = counter_in(await parts_of(viewer._nodes, viewer.network, rollup), MOVED)
     except ValueError as error:
-        raise NoSuccessor(f"the node's answer is wrong: {complaint(error)}") from None
+        raise NoSuccessor(str(error)) from None
     return None if found is None else Moving(*found)
 
 
-async def check_successor(old: Viewer, new: Viewer) -> Moving:
+async def check_successor(old: Trader, new: Viewer) -> Moving:
     """Return the `successor` of `old`, which must be `new`. Errors: those of `successor`."""
     named = await successor(old)
     if named is None or (named.network, named.vault) != (new.network, new.genesis.vault):
-        raise NoSuccessor(f"the validators have not named the network {new.network.hex()}")
+        raise NoSuccessor(f"no final rollup block names the network {new.network.hex()}")
     return named
 
 

@@ -47,7 +47,7 @@ from outcry.client.orders.offers import Offers
 from outcry.client.orders.renewal import Renewal
 from outcry.client.orders.switch import keep_alive
 from outcry.client.payments import Unconfirmed
-from outcry.client.pinning.network import NetworkPin
+from outcry.client.pinning.network import Naming, NetworkPin
 from outcry.client.prices.limits import Limits
 from outcry.client.talk import AllSaid, room_name, sign_talk
 from outcry.client.terms.accepting import AcceptingTerms
@@ -103,7 +103,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
     ) -> None:
         super().__init__(nodes, genesis)
         self._chain = chain
-        self._pin = NetworkPin(wallet, genesis)
+        self._pin = NetworkPin(wallet, genesis) if chain is None else chain._pin
         self._terms = TermsGuard(self, wallet, self._pin)
         if chain is not None:
             chain._contracts = self.known_tokens.contracts
@@ -133,6 +133,8 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
         evm: str | Sequence[str] = (),
         evm_if_needed: Sequence[str] = (),
         network: bytes | None = None,
+        vault: bytes | None = None,
+        ask_network: Callable[[], str] | None = None,
         sealed: bool = True,
         busy_s: float = BUSY_S,
         on_busy: Callable[[RefusedByNode], None] = lambda _: None,
@@ -145,7 +147,12 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
 
         `evm` lists RPC endpoints of the EVM chain, which are needed for deposits and claims. Unless
         `sealed` is False, orders stay encrypted until their position in the sequence is fixed.
-        Without `evm`, the endpoints in `evm_if_needed` answer `is_development`, and nothing else.
+        Without `evm`, the endpoints in `evm_if_needed` serve only to check the network.
+
+        Name the network by its 32-byte id in `network`, or by the address of its `vault`. The
+        wallet pins it, and then refuses others unless you name them. If it has none at its first
+        deposit, `ask_network` has to return the id or the address as text, or else the deposit
+        raises `NetworkUnnamed`. A development chain needs neither.
 
         If the network is busy, an order is retried for `busy_s` seconds, and `on_busy` is called on
         each retry. After that, `RefusedByNode` is raised.
@@ -162,7 +169,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
         into the next envelope. That envelope is sent `join_s` seconds after the previous one, or
         sooner if it is full. Each call still gets its own result.
 
-        Errors: `NetworkMismatch`, `ChainUnreachable`, `WrongChain`.
+        Errors: `NetworkMismatch`, `VaultUnproven`, `ChainUnreachable`, `WrongChain`.
         """
         if not 0 <= join_s <= JOIN_S_MAX:
             raise AmountOffGrid(f"join_s is {join_s}; give 0 to {JOIN_S_MAX:g} seconds")
@@ -181,6 +188,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
                 trader = cls(nodes, genesis, wallet, chain, sealed=sealed)
                 trader._pin.endpoints = endpoints or evm_if_needed
                 trader._terms.approve = approve_terms
+                await trader._pin.check(nodes, Naming(network, vault, ask_network))
                 await trader.learn_markets(status)
                 stack.enter_context(trader._unconfirmed.closing())
                 if join:

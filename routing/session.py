@@ -109,12 +109,16 @@ class Routing:
         """Open a routing session for a wallet, storing its swap records in `folder`.
 
         Pass a `trader` to include Outcry as a venue. `clock` and `rng` are intended for tests.
+
+        Errors: `NetworkUnnamed` if only a node has named the trader's network.
         """
 
         def reader(endpoints: Sequence[str], *, only_sends: bool = False) -> ChainReader:
             rpc = Rpc(endpoints, settings.chain_id, only_sends=only_sends)
             return ChainReader(rpc, settings.chain_id, clock)
 
+        if trader is not None and trader.genesis.exchange.chain_id == settings.chain_id:
+            await trader._pin.require(settings.endpoints)  # its genesis names tokens and a vault
         records = RecordStore(Path(folder, f"{settings.chain_id}-{wallet.address}"))
         chain = reader(settings.endpoints)
         relays = [with_fewest_hints(url) for url in settings.private_endpoints]

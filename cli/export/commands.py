@@ -22,7 +22,7 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 import typer
 
-from outcry.cli.account_names import address_of, check_who
+from outcry.cli.account_names import check_who, shown_address
 from outcry.cli.connect import open_trader, open_viewer, open_wallet
 from outcry.cli.option_groups import App, OwnerOptions
 from outcry.cli.options import EvmOption, OwnerArgument, chain_endpoints
@@ -196,7 +196,7 @@ def _ledger(
             viewer: Viewer
             if wallet is None:
                 viewer = await stack.enter_async_context(open_viewer(options.node))
-                opening = bind(viewer.ledger, await address_of(viewer, who or ""))
+                opening = bind(viewer.ledger, await shown_address(viewer, who or ""))
             else:
                 trader = await stack.enter_async_context(open_trader(options.node, wallet, evm))
                 viewer, opening = trader, bind(trader.ledger)

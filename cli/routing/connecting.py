@@ -80,11 +80,11 @@ async def open_routing(
 
     Errors: those of `find_settings`; with `needs_node` also those of a node that is named.
     """
-    from outcry.client import ChainUnreachable, NodeUnreachable, Wallet
+    from outcry.client import ChainUnreachable, NetworkUnnamed, NodeUnreachable, Wallet
     from outcry.client.faults import WrongChain
     from outcry.routing.session import Routing
 
-    settings, trader = await find_settings(options), None
+    settings, trader, is_empty = await find_settings(options), None, wallet is None
     async with AsyncExitStack() as stack:
         if wallet is None:
             wallet, folder = Wallet.create(), Path(stack.enter_context(TemporaryDirectory()))
@@ -93,8 +93,12 @@ async def open_routing(
         if options.node:
             connecting = open_trader(options.node, wallet, ",".join(settings.endpoints))
             try:
-                trader = await stack.enter_async_context(connecting)
-            except (ChainUnreachable, NodeUnreachable, WrongChain) as fault:
+                connected = await stack.enter_async_context(connecting)
+                if is_empty:
+                    connected._pin.accept()  # it has nothing to lose, and is not saved
+                await connected._pin.require()
+                trader = connected
+            except (ChainUnreachable, NetworkUnnamed, NodeUnreachable, WrongChain) as fault:
                 if needs_node:
                     raise
                 say(f"going on without Outcry: {fault.told()[0]} ({fault.code})")

@@ -15,7 +15,8 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 import msgspec
 
-from outcry.answers.accounts import SignedProofView
+from outcry.answers.accounts import ProofView, SignedProofView
+from outcry.answers.settlement import RootPartsView
 from outcry.client.faults import AccountUnproven, RecordUnusable, RefusedByNode
 from outcry.client.transport.http import Nodes
 from outcry.exchange.money.accounts import KeyRecord, leaf_of
@@ -185,15 +186,22 @@ def signed_counter(
     return counter_in(view, tag)
 
 
-def counter_in(view: SignedProofView, tag: str) -> list[Any] | None:
-    """The item with this tag in the counters of a state whose signatures were checked."""
+def counter_in(view: SignedProofView | RootPartsView, tag: str) -> list[Any] | None:
+    """The item with this tag in the counters of a state that was checked."""
     counters = counters_of(view)
     return next((item[1:] for item in counters if type(item) is list and item[:1] == [tag]), None)
 
 
-def counters_of(view: SignedProofView) -> list[Any]:
-    """All counters of a state whose signatures were checked."""
-    return msgspec.msgpack.decode(_bytes(view.proof.counters), type=list[Any])
+def counters_of(view: SignedProofView | RootPartsView) -> list[Any]:
+    """All counters of a state that was checked."""
+    parts = view.proof if isinstance(view, SignedProofView) else view
+    return msgspec.msgpack.decode(_bytes(parts.counters), type=list[Any])
+
+
+def state_root(network: bytes, parts: ProofView | RootPartsView) -> bytes:
+    """The root of a network's state with these parts."""
+    texts = parts.accounts_root, parts.history, parts.counters
+    return digest(_STATE, network, *map(_bytes, texts))
 
 
 def is_leaf(root: bytes, index: int, leaf: bytes, path: list[list[str]]) -> bool:
@@ -230,9 +238,7 @@ def _account_in(view: SignedProofView, address: bytes, network: bytes) -> Proven
 
 def _check_signed(view: SignedProofView, known: ValidatorSet, network: bytes) -> None:
     """Raise ValueError unless the known validators signed the state root in the proof."""
-    proof = view.proof
-    parts = map(_bytes, (proof.accounts_root, proof.history, proof.counters))
-    message = statement(view.epoch, proof.height, digest(_STATE, network, *parts))
+    message = statement(view.epoch, view.proof.height, state_root(network, view.proof))
     signatures = {one.place: _bytes(one.signature) for one in view.signatures}
     if not have_signed(known, digest(CHECKPOINT_DOMAIN, network, message), signatures):
         raise ValueError("the validators signed another state")

@@ -21,6 +21,7 @@ from outcry.client.evm.rpc import Rpc, integer
 from outcry.client.evm.sending import Done, Sending
 from outcry.client.faults import ChainRefused, ClientFault, NodeMisbehaved, Reverted, Unmined
 from outcry.client.logs import get_logger
+from outcry.client.pinning.network import Naming, NetworkPin
 from outcry.client.transport.polling import poll
 from outcry.client.wallet import Wallet
 from outcry.evm.payability import try_payment
@@ -103,7 +104,8 @@ class Chain:
 
     Every method raises `ChainUnreachable` if no endpoint responds, and `ChainRefused` if the
     endpoints reject the request. Tokens are identified by id, not by symbol. Amounts are in the
-    exchange's units, unless a method says otherwise.
+    exchange's units, unless a method says otherwise. Those that send something to the vault or
+    approve it raise `NetworkUnnamed` unless the wallet has pinned the network, or can do so.
     """
 
     def __init__(self, rpc: Rpc, wallet: Wallet, genesis: NetworkGenesis) -> None:
@@ -113,18 +115,29 @@ class Chain:
         self._contracts = dict(enumerate(genesis.contracts))  # a trader adds later tokens
         self._check_token: Callable[[int], Awaitable[None]] | None = None  # and confirms them
         self._network = genesis.network_id().hex()
+        self._pin = NetworkPin(wallet, genesis, rpc.urls)
         self._sending = Sending(rpc, wallet, genesis.exchange.chain_id)
         self._depositing = trio.Lock()
 
     @classmethod
     @asynccontextmanager
     async def connect(
-        cls, endpoints: Sequence[str], wallet: Wallet, genesis: NetworkGenesis
+        cls,
+        endpoints: Sequence[str],
+        wallet: Wallet,
+        genesis: NetworkGenesis,
+        *,
+        network: bytes | None = None,
     ) -> AsyncIterator["Chain"]:
-        """Connect, and check that the endpoints serve the network's chain. Errors: `WrongChain`."""
+        """Connect, and check that the endpoints serve the network's chain.
+
+        `network` is as in `Trader.connect`. Errors: `WrongChain`, `NetworkMismatch`.
+        """
         rpc = Rpc(endpoints, genesis.exchange.chain_id)
         try:
             chain = cls(rpc, wallet, genesis)
+            if network is not None:
+                await chain._pin.check(None, Naming(network))
             await chain.block_number()
             yield chain
         finally:
@@ -167,6 +180,7 @@ class Chain:
 
     async def approve(self, token: int, units: int) -> Mined:
         """Approve the vault to spend `units` of a token. `deposit` does this for you if needed."""
+        await self._pin.require()
         contract = await self._confirmed_contract(token)
         vault = checksum_address(self._genesis.vault)
         data = calldata(APPROVE, vault, units * contract.scale)
@@ -191,6 +205,7 @@ class Chain:
         """Deposit `units` of a token for `account`, by default the wallet's; see
         `Trader.deposit`.
         """
+        await self._pin.require()
         contract = await self._confirmed_contract(token)
         given = token, units, checksum_address(account or self._wallet.account)
         wanted = self._wanted("deposit", *given)
@@ -277,6 +292,7 @@ class Chain:
 
     async def act(self, actions: bytes) -> Mined:
         """Send encoded actions for the wallet to the vault; see `Trader.insist`."""
+        await self._pin.require()
         done = await self._sent_once(self._genesis.vault, calldata(ACT, actions), "request")
         try:
             mined = self._mined(done)
@@ -320,6 +336,7 @@ class Chain:
         Anyone can send the claim, and the sender earns `fee`. `proof` is the Merkle proof: the
         sibling hashes from the leaf upwards.
         """
+        await self._pin.require()
         paid = checksum_address(account), token, units, fee
         data = calldata(CLAIM, number, index, *paid, list(proof))
         return await self.send(self._genesis.vault, data, "claim")

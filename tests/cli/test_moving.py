@@ -19,6 +19,7 @@ from outcry.exchange.types.resolutions import Moving
 from outcry.privacy.keys import ProvingKeys
 from outcry.settlement.evm import local_chain
 from tests.client.single_node import STAKING, SingleNode, running_validator
+from tests.waiting import wait_until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.long]
 
@@ -63,6 +64,16 @@ def run(networks, outcry, monkeypatch):
     return command
 
 
+def wait_until_final(network):
+    """Until a rollup block names the successor. Each epoch has one, which is final at once."""
+
+    async def named():
+        async with Trader.connect(network.url, Wallet.create(), evm=network.bank.url) as trader:
+            return await moving.successor(trader)
+
+    wait_until(lambda: trio.run(named))
+
+
 def kill_move_once_it_waits():
     command = [sys.executable, "-m", "outcry.cli.main", "move", "--yes"]
     with subprocess.Popen(command, stderr=subprocess.PIPE, text=True, env=os.environ) as process:
@@ -84,6 +95,7 @@ def test_a_trader_follows_the_successor_although_the_command_is_killed(networks,
     assert "outcry move" in run("status").out
     assert "successor" in run("wallet", "deposit", "USD", "1").err
 
+    wait_until_final(networks.old)
     kill_move_once_it_waits()
     moved = run("move", "--yes", "--json")["moved"]
     assert sorted((part["token"], part["deposited"]) for part in moved) == [
@@ -142,8 +154,8 @@ def test_the_successor_opens_its_pool_by_vote_and_takes_a_proof_through_its_vaul
 def test_no_money_goes_to_a_network_that_the_validators_have_not_named(networks, tmp_path):
     async def back():
         async with (
-            Trader.connect(networks.new.url, OPERATOR) as new,
-            Trader.connect(networks.old.url, OPERATOR) as old,
+            Trader.connect(networks.new.url, Wallet.create(), evm=networks.new.bank.url) as new,
+            Trader.connect(networks.old.url, Wallet.create()) as old,
         ):
             await moving.move(new, old, tmp_path / "move")
 

@@ -19,6 +19,7 @@ from outcry.features.crosschain.client.answers import SeenLock
 from outcry.features.crosschain.client.backing import check_backing
 from outcry.features.crosschain.client.chains.base import ChainSettings, OtherChain, find_asset
 from outcry.features.crosschain.client.chains.faults import AssetNotListed, ChainFundsShort
+from outcry.features.crosschain.client.chains.presets import DEVELOPMENT_IDS
 from outcry.features.crosschain.client.chains.settings import find_chain, load_chains, open_chain
 from outcry.features.crosschain.client.journal import SwapJournal
 from outcry.features.crosschain.client.quoting import (
@@ -230,6 +231,8 @@ class SwapSession(trio.abc.AsyncResource):
             await chain.check_receiver(intent.address, asset)
             await chain.balance(chain.address, asset, final=True)  # or it could never confirm
             await authorized(self._trader)
+        elif chain.settings.id not in DEVELOPMENT_IDS:
+            await self._trader._pin.require()  # a lock on a false network is worth nothing
 
     async def check_funds(self, intent: CrosschainIntent) -> None:
         """Check that the trader has the amount, and the gas of a deposit."""

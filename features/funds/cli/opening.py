@@ -79,10 +79,11 @@ def deploy(options: OwnerOptions, rpc: RpcOption) -> None:
     from outcry.settlement.funds import deploy_factory
 
     async def work(trader: "Trader") -> bytes:
+        await trader._pin.require()
         with progress("deploying the factory"), _chain(trader, rpc) as chain:
             return await deploy_factory(chain)
 
-    factory = checksum_address(as_trader(options, work))
+    factory = checksum_address(as_trader(options, work, rpc))
     if options.as_json:
         print_json({"factory": factory})
     else:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated, Literal
 
 import typer
 
-from outcry.cli.account_names import address_of, shown_account
+from outcry.cli.account_names import shown_account, shown_address
 from outcry.cli.connect import as_viewer
 from outcry.cli.option_groups import App, OwnerOptions, QueryOptions
 from outcry.cli.options import OwnerArgument
@@ -56,7 +56,7 @@ def search(
             token=token,
             price_min=min_price,
             price_max=max_price,
-            seller=None if seller is None else await address_of(viewer, seller),
+            seller=None if seller is None else await shown_address(viewer, seller),
             category=category,
             kind=kind,
             destination=ships_to,

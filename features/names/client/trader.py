@@ -4,6 +4,7 @@ from datetime import UTC, datetime
 
 from outcry.client.envelopes.submission import Submission
 from outcry.client.namespace import TraderNamespace
+from outcry.client.wallet import Wallet
 from outcry.features.names.client.viewer import NamesViewer
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX
 from outcry.features.names.types import NamesResting, TakeName
@@ -11,6 +12,10 @@ from outcry.features.names.types import NamesResting, TakeName
 
 class NamesTrader(NamesViewer, TraderNamespace):
     """`trader.names`: the name of a wallet's accounts."""
+
+    @property
+    def _wallet(self) -> Wallet:
+        return self._client.wallet
 
     async def take(self, name: str) -> Submission:
         """Register a name for all of the wallet's accounts, or pass "" to release your name.

@@ -165,6 +165,7 @@ class ProvenSession:
 
     async def _adopt(self, state: ProvenStateView, urls: Sequence[str]) -> CheckedState:
         """A state that is new to the wallet, as yet without tokens."""
+        await self._client._pin.require()
         kept = self.store.get("checked.json", CheckedState)
         if kept is not None and await in_thread(self._is_in_use, kept.location, urls):
             path = self.store.path("checked.json")

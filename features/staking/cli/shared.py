@@ -219,9 +219,12 @@ def act(
     "voting", "out of the set", or the consensus key that is to take effect. `check` refuses before
     anything is signed."""
     from outcry.cli.running import run
+    from outcry.client import NetworkMismatch
 
     async def submit() -> dict[str, Any]:
-        async with open_trader(node, owner, network=network) as trader:
+        async with open_trader(node, owner) as trader:
+            if network and network != trader.network:  # it pins nothing: a node may have named it
+                raise NetworkMismatch(trader.endpoints[0], trader.network, network)
             if check is not None:
                 await check(trader)
             sent = await work(await staker(trader))

@@ -449,4 +449,4 @@ def test_who_knows_the_networks_id_is_shown_no_other(
     assert "E444" in told("market", "list", code=1).err
     assert "E444" in told("order", "list", "--wallet", wallet(EVE + 5), code=1).err
     monkeypatch.setenv("OUTCRY_NETWORK", network.url)
-    assert "outcry status shows it" in told("market", "list", code=2).err
+    assert "give its 64 hex digits" in told("market", "list", code=2).err

@@ -12,6 +12,7 @@ from outcry.client.faults import RecordUnusable, Reverted
 from outcry.client.markets.known_tokens import KnownTokens
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.network import TokenContract
+from outcry.exchange.types.successor import Moving
 from tests.wallet_records import damaged, full_disk
 
 NETWORK, VAULT = b"n" * 32, b"v" * 20
@@ -33,9 +34,6 @@ class Both:
         self.chain, self.tells, self.gains = self, tells, gains
         self.is_closed, self.deposits = False, []
         self.known_tokens = KnownTokens(self.genesis)
-
-    async def proven_counter(self, _tag):
-        return NETWORK, VAULT, "http://new", 0
 
     async def token_balance(self, token):
         return SAVINGS + self.is_closed * self.gains.get(token, 0)
@@ -61,6 +59,14 @@ class Both:
 
     accounts = authorize = confirm = claim = is_claimed = wait_credited = _nothing
     _prepare_closing = _nothing
+
+
+@pytest.fixture(autouse=True)
+def _named(monkeypatch):
+    async def successor(_old):
+        return Moving(NETWORK, VAULT, "http://new", 0)
+
+    monkeypatch.setattr(moving, "successor", successor)
 
 
 async def test_a_node_cannot_have_other_money_of_the_wallet_deposited(tmp_path):

@@ -323,7 +323,8 @@ def test_a_program_that_was_killed_has_not_lost_its_deposit(bank, funded, deposi
     assert trio.run(deposited) == UNITS
     assert trio.run(repeat).begun_ms is not None
     assert trio.run(deposited) == UNITS
-    assert list(tmp_path.iterdir()) == [path], "nothing is under way any more"
+    left = {one.name for one in tmp_path.iterdir()}
+    assert left == {path.name, f"{path.name}.networks"}, "nothing is under way any more"
 
 
 async def test_a_deposit_is_found_until_it_is_credited_if_that_is_wanted(bank, funded, deposited):

@@ -72,8 +72,8 @@ def deposit_stakes(world: World) -> None:
 
     def deposit(founder: Validator) -> None:
         host = founder.wallet_host
-        host.values["node_url"] = world.founders[0].url
-        host.remember(manual.CHOOSE_NODE)
+        host.values |= {"node_url": world.founders[0].url, "network_id": world.network_id}
+        host.remember(manual.CHOOSE_NODE, manual.NAME_NETWORK)
         host.run(manual.DEPOSIT_FOUNDER_STAKE)
         host.run(manual.FOUNDER_STATUS)
         host.remember(manual.CHOOSE_WALLET)

@@ -35,7 +35,7 @@ def start_newcomers(world: World) -> None:
     # Each knows a single node: one a founder, the other the gateway.
     for newcomer, known in zip(world.newcomers, (world.founders[0], world.gateway), strict=True):
         for host in (newcomer.host, newcomer.wallet_host):
-            host.values["node_url"] = known.url
+            host.values |= {"node_url": known.url, "network_id": world.network_id}
             host.remember(manual.NEWCOMER_VARIABLES)
 
     def deposit(newcomer: Validator) -> None:

@@ -2,6 +2,13 @@
 
 from typing import Any, Final
 
+from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
+
+DEVELOPMENT_IDS: Final = frozenset(
+    {*(f"eip155:{one}" for one in DEVELOPMENT_CHAINS), "solana:FVPTJSqbjFNehHHzuMe67cbNtipjXkCu"}
+)
+"""The chains whose assets are worthless; the last is the Solana of `outcry devnet`."""
+
 _ETHEREUM_FINALITY_S: Final = 19 * 60  # rollups are final with their batch on Ethereum
 
 

@@ -15,6 +15,7 @@ from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.amm.types.actions import Convert
 from outcry.features.crosschain.client.answers import SeenLock
 from outcry.features.crosschain.client.chains.base import OtherChain
+from outcry.features.crosschain.client.chains.presets import DEVELOPMENT_IDS
 from outcry.features.crosschain.client.journal import SwapJournal
 from outcry.features.crosschain.client.reminders import SwapReminders
 from outcry.features.crosschain.client.runner import SwapRunner
@@ -107,7 +108,12 @@ class Solver:
         self._stocks: dict[QuotedPair, StockCache] = {}  # only while it runs
 
     async def run(self) -> None:
-        """Work until cancelled, and then withdraw the quotes. Errors: `SolverRunning`."""
+        """Work until cancelled, and then withdraw the quotes.
+
+        Errors: `SolverRunning`, `NetworkUnnamed`.
+        """
+        if not self._chains.keys() <= DEVELOPMENT_IDS:
+            await self._trader._pin.require()  # it pays for locks, and false ones are free
         with self._store.locked(self._ledger_name):
             for pair in self.pairs:
                 count = sum(other.chain is pair.chain for other in self.pairs)

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
 
-from outcry.cli.connect import as_viewer, open_wallet
+from outcry.cli.connect import as_viewer, check_pin, open_wallet
 from outcry.cli.option_groups import App, OwnerOptions
 from outcry.cli.options import EvmOption, JsonOption, TokenArgument, YesOption, chain_endpoints
 from outcry.cli.output import check_target, confirm, counted, progress, say, waiting_may_end, warn
@@ -14,7 +14,7 @@ from outcry.features.states.cli.options import amount_in, show_facts, stake_text
 from outcry.primitives.amounts import COIN_DECIMALS, format_units
 
 if TYPE_CHECKING:
-    from outcry.client import Trader, Viewer
+    from outcry.client import Trader, Viewer, Wallet
     from outcry.client.markets.known_tokens import KnownTokens
     from outcry.exchange.types.actions import Action
     from outcry.exchange.types.network import NetworkGenesis
@@ -101,11 +101,11 @@ def deploy(
     from outcry.primitives.evm.anchors import keccak
     from outcry.primitives.runtime.durable import replace_file
 
-    wei, (genesis, known) = amount_in(inbox_fee, COIN_DECIMALS), _network(options)
+    wei, wallet = amount_in(inbox_fee, COIN_DECIMALS), open_wallet(options.wallet)
+    genesis, known = _network(options, wallet, evm)
     old = as_viewer(options.node, lambda viewer: viewer.proven.status()) if successor else None
     tokens = [one.token for one in old.tokens] if old else [*range(len(genesis.contracts))]
-    secret = open_wallet(options.wallet).evm.secret
-    with open_states(genesis, chain_endpoints(evm), contract, secret) as chain:
+    with open_states(genesis, chain_endpoints(evm), contract, wallet.evm.secret) as chain:
         posted = amount_in(bond, chain.decimals(chain.plan.stake_token))
         plan = QuorumPlan(genesis.vault, provers_address(genesis.network_id()), posted, wei)
         if not yes:
@@ -142,8 +142,9 @@ def list_token(
     from outcry.features.proven.cli.operators.terms_file import TermsFile
     from outcry.features.states.settlement.quorum import add_token
 
-    terms, (genesis, known) = TermsFile.read(file), _network(options)
-    wanted, secret = known.find(token)[0], open_wallet(options.wallet).evm.secret
+    terms, wallet = TermsFile.read(file), open_wallet(options.wallet)
+    genesis, known = _network(options, wallet, evm)
+    wanted, secret = known.find(token)[0], wallet.evm.secret
     with open_quorum(genesis, chain_endpoints(evm), terms.contract, terms.state, secret) as quorum:
         if not yes:
             burnt = stake_text(quorum.chain, quorum.chain.plan.token_fee)
@@ -195,8 +196,14 @@ def vote(
     say("once the motion is no longer open, see the terms in force: outcry proven status")
 
 
-def _network(options: OwnerOptions) -> "tuple[NetworkGenesis, KnownTokens]":
+def _network(
+    options: OwnerOptions, payer: "Wallet | None" = None, evm: str = ""
+) -> "tuple[NetworkGenesis, KnownTokens]":
+    """The genesis and the tokens. A wallet that pays for them has to have pinned the network."""
+
     async def read(viewer: "Viewer") -> "tuple[NetworkGenesis, KnownTokens]":
+        if payer is not None:
+            await (await check_pin(viewer, payer, evm)).require()
         return viewer.genesis, viewer.known_tokens
 
     return as_viewer(options.node, read)

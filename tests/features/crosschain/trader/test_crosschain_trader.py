@@ -5,10 +5,10 @@ from functools import partial
 import pytest
 import trio
 
-from outcry.client import Trader, Wallet, moving, synchronous
+from outcry.client import NetworkUnnamed, Trader, Wallet, moving, synchronous
 from outcry.client.faults import AmountOffGrid, OrderRejected, RecordUnusable
 from outcry.exchange.types.faults import InsufficientFunds
-from outcry.features.crosschain.client import faults
+from outcry.features.crosschain.client import faults, session
 from outcry.features.crosschain.client.chains.faults import AssetNotListed, ChainFundsShort
 from outcry.features.crosschain.types.actions import SetSolverBond
 from tests.features.crosschain.trader.scene import ONE, moves
@@ -122,6 +122,19 @@ async def test_the_key_alone_finishes_a_swap_and_finds_late_payments(node, solan
         solana.mint(user.chain.address_of(swap.seen.lock.joint_point), user.asset, 5 * ONE)
         [late] = await swaps.resume(past=True)
     assert (str(swap.received), str(late.received)) == ("100 USDC", "5 USDC")
+
+
+@long
+async def test_nothing_is_paid_on_a_real_chain_for_a_network_that_nobody_has_named(
+    side_of, maker, monkeypatch
+):
+    monkeypatch.setattr(session, "DEVELOPMENT_IDS", frozenset())
+    user = await side_of(Wallet.create())
+    await maker.publish()
+    quote = await user.swaps.quote_deposit("USDC", 100, "solana")
+    with pytest.raises(NetworkUnnamed):
+        await user.swaps.swap(quote)
+    assert user.journal.entries() == []
 
 
 @long
