@@ -4,7 +4,6 @@ It reads the vault as `outcry exit` does, so the table does not depend on how mu
 has. For a validator it also decides when the table is to be published on the chain.
 """
 
-import os
 import random
 import time
 from contextlib import closing, suppress
@@ -18,6 +17,7 @@ from outcry.primitives.evm.balance_table import TABLE_FILE, BalanceTable
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.runtime.calls import serve
 from outcry.primitives.runtime.durable import replace_file
+from outcry.primitives.runtime.priority import lower_priority
 from outcry.settlement import publication
 from outcry.settlement._claimed import NUMBERS_PER_CALL_MAX, read_claimed
 from outcry.settlement.endpoints import Endpoints
@@ -194,5 +194,5 @@ def _answer(job: Any) -> bytes:
 
 
 if __name__ == "__main__":
-    os.nice(NICENESS)
+    lower_priority(NICENESS)
     serve(_answer)

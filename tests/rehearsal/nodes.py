@@ -1,6 +1,7 @@
 """A node on its host, as its operator starts, stops and asks it."""
 
 import re
+import shutil
 import subprocess
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -9,12 +10,14 @@ from typing import Any
 import httpx
 
 from tests.rehearsal.checks import WAIT_S_MAX, require, wait_for
-from tests.rehearsal.excerpts import Command
+from tests.rehearsal.excerpts import ROOT, Command
 from tests.rehearsal.hosts import Host
 from tests.rehearsal.sandbox import kill_tree
 
 API_URL = "http://127.0.0.1:8001"
 ANSWER_S_MAX = 10
+UNIT = ROOT / "docs/operations/deploy/outcry.service"
+PYTHON = "/opt/outcry/bin/python -I"
 
 
 @dataclass(eq=False)
@@ -25,6 +28,7 @@ class Node:
     directory: str
     doctor: Command
     command: Command | str = ""
+    launcher: str = ""  # what precedes the command to give it its user
     outages: list[range] = field(default_factory=list)
     process: subprocess.Popen[bytes] | None = None
     first_settings: str = ""
@@ -61,7 +65,15 @@ class Node:
 
     def launch(self) -> None:
         self.first_settings = self.first_settings or self.config.read_text()
-        self.process = self.host.start("node", self.command)
+        self.process = self.host.start("node", self.confined(self.host.text(self.command)))
+
+    def confined(self, command: str) -> str:
+        """Return a line that runs a command as the node's user, under the unit's filter."""
+        for source in (UNIT, Path(__file__).with_name("seccomp.py")):
+            copy = self.host.path(f"/run/{source.name}")  # the user may not read the checkout
+            shutil.copyfile(source, copy)
+            copy.chmod(0o644)
+        return f"{self.launcher} {PYTHON} /run/seccomp.py /run/{UNIT.name} {command}"
 
     def start(self) -> None:
         """Launch the node, and wait until it takes orders."""
@@ -83,6 +95,15 @@ class Node:
         try:
             with self.host.network():
                 return self._http.get(API_URL + route).raise_for_status().json()
+        except httpx.HTTPError:
+            return None
+
+    def query(self, graphql: str) -> Any:
+        """Return the data of a GraphQL query; None if the node gives none now."""
+        try:
+            with self.host.network():
+                answer = self._http.post(f"{API_URL}/v1/graphql", json={"query": graphql})
+                return answer.raise_for_status().json().get("data")
         except httpx.HTTPError:
             return None
 
@@ -119,14 +140,14 @@ class Validator(Node):
         return peers.get(other.peer_id(), {})
 
 
-def service_command(host: Host) -> str:
-    """Return what systemd would run for the installed unit, with its user and its credential."""
+def service_command(host: Host) -> tuple[str, str]:
+    """Return a launcher with the installed unit's user and credential, and the unit's command."""
     text = host.path("/etc/systemd/system/outcry.service").read_text()
     unit = dict(re.findall(r"^(\w+)=(.*)", text, re.M))
     user, (credential, source) = unit["User"], unit["LoadCredential"].split(":")
     host.run(f"install -D -o {user} -m 400 {source} /run/credentials/{credential}")
-    return (
+    launcher = (
         f"setpriv --reuid={user} --regid={user} --init-groups --no-new-privs --reset-env "
-        f"env --chdir={unit['WorkingDirectory']} CREDENTIALS_DIRECTORY=/run/credentials "
-        f"{unit['ExecStart']}"
+        f"env --chdir={unit['WorkingDirectory']} CREDENTIALS_DIRECTORY=/run/credentials"
     )
+    return launcher, unit["ExecStart"]

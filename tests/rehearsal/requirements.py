@@ -18,6 +18,7 @@ DEBIAN_PACKAGES = {
     "openssl": "openssl",
     "runuser": "util-linux",
     "setpriv": "util-linux",
+    "systemd-analyze": "systemd",
     "unshare": "util-linux",
     "useradd": "passwd",
 }

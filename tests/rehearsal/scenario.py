@@ -54,6 +54,7 @@ STEPS = (
     disturbances.kill_relay,
     trading.stop_bot,
     verdict.check_nodes,
+    verdict.check_workers,
     verdict.check_votes,
     investing.open_pool,
     investing.open_proven_markets,

@@ -6,7 +6,6 @@ msgpack.
 """
 
 import math
-import os
 import signal
 import sys
 import time
@@ -22,6 +21,7 @@ from outcry.node.api.graphql.faults import GraphQLTooCostly
 from outcry.node.api.graphql.messages import Answers, Step, refusal_step
 from outcry.node.api.graphql.schema import make_schema
 from outcry.primitives.runtime.calls import serve
+from outcry.primitives.runtime.priority import lower_priority
 
 STEP_S_MAX: Final = 3.0  # of processor time, whatever else the machine does; longer: E028
 _REPEAT_S: Final = 0.1  # Python drops an interruption that arrives in a finalizer
@@ -58,7 +58,7 @@ def main() -> None:
         nonlocal executor
         if executor is None:
             executor = Executor(make_schema(msgspec.json.decode(message)))
-            os.nice(int(sys.argv[1]))
+            lower_priority(int(sys.argv[1]))
             return msgspec.msgpack.encode(Step())
         began_s = time.thread_time()
         if answers is None:

@@ -17,6 +17,7 @@ import structlog
 import trio
 
 from outcry.node.forking import fork_child
+from outcry.primitives.runtime.priority import lower_priority
 from outcry.storage import Snapshot
 from outcry.storage.faults import QueriesBusy, QueryTooSlow
 
@@ -109,7 +110,7 @@ def write_in_child(path: Path, make: Make, niceness: int = 0) -> int:
 
     def write() -> int:
         signal.alarm(TAKE_S_MAX)
-        os.nice(niceness)
+        lower_priority(niceness)
         with path.open("wb") as file:
             for piece in make():
                 file.write(piece)

@@ -25,7 +25,7 @@ def start_gateway(world: World) -> None:
     init = host.text(manual.INIT_SERVICE)
     host.run(init.replace(manual.VALIDATOR_WORDS.text(), manual.GATEWAY_WORDS.text()))
     world.publish_api(gateway, "node.example.org")
-    gateway.command = service_command(host)
+    gateway.launcher, gateway.command = service_command(host)
     gateway.start()
     host.run(manual.STATUS)
 

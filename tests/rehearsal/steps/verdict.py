@@ -1,9 +1,14 @@
 """What has to hold after everything that the network went through."""
 
+import shlex
+from functools import partial
+from pathlib import Path
+
 from tests.rehearsal import manual
 from tests.rehearsal.checks import in_parallel, require, wait_for
+from tests.rehearsal.excerpts import ROOT
 from tests.rehearsal.monitor import count_votes
-from tests.rehearsal.nodes import Node
+from tests.rehearsal.nodes import PYTHON, Node
 from tests.rehearsal.world import World
 
 VOTES_PERCENT_MIN = 95
@@ -30,6 +35,21 @@ def check_nodes(world: World) -> None:
         require(node.config.read_text() == node.first_settings, f"{node.name} has new settings")
 
     in_parallel(check, world.nodes)
+
+
+def check_workers(world: World) -> None:
+    """Snapshots, GraphQL and balance tables work under the unit's system-call filter."""
+    for node in world.nodes:
+        status = Path(f"/proc/{node.process.pid}/status").read_text()
+        require("Seccomp:\t2" in status, f"{node.name} runs without a filter")
+        log = node.host.log("node").read_text()
+        require("part_failed" not in log, f"a part of {node.name} has failed")
+        require("snapshot_taken" in log, f"{node.name} has taken no snapshot")
+    founder = world.founders[0]
+    wait_for("an answer to a GraphQL query", partial(founder.query, "{ status { height } }"))
+    script = shlex.quote(str(ROOT / "tests/rehearsal/balance_table.py"))
+    build = f"{PYTHON} {script} {founder.directory}/node.toml balance-table"
+    require(int(founder.host.run(founder.confined(build))), "the table is for no rollup block")
 
 
 def check_votes(world: World) -> None:
