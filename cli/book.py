@@ -45,6 +45,8 @@ def book(
         return _as_json(viewer, await viewer.book(market, depth, group=group), depth)
 
     async def go_on(viewer: "Viewer") -> None:
+        from outcry.client.stream import patiently
+
         symbol = viewer.grid(market).symbol
         async with viewer.stream("book", market=symbol) as updates:
             async for update in updates:
@@ -52,7 +54,7 @@ def book(
                     continue
                 found = update.book
                 if group is not None:  # a stream has too few levels to merge
-                    found = await viewer.book(market, depth, group=group)
+                    found = await patiently(lambda: viewer.book(market, depth, group=group))
                 result = _as_json(viewer, found, depth)
                 print_json_line(result) if options.as_json else _show(result)
 

@@ -268,6 +268,7 @@ class StreamBroken(ClientFault, code="E448"):
             f"attempt{'s' * (attempts != 1)} ({reason}); "
             "subscribe again, through another node if you know one"
         )
+        self.channel = channel
 
 
 class BookDiverged(ClientFault, code="E449"):

@@ -7,9 +7,12 @@
 A missing number, a checksum that differs, a lost connection: the stream reconnects, to another
 node when there is one, and begins again with a snapshot. The listener sees that as an update
 with `is_snapshot`, after which all that it knew before is to be forgotten.
+
+A stream waits for its node however long that is away. It ends only if the node refuses it, or keeps
+sending what cannot be used.
 """
 
-from collections.abc import AsyncIterator, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, TypeVar
@@ -24,6 +27,7 @@ from outcry.client.faults import (
     BookDiverged,
     ClientFault,
     NodeMisbehaved,
+    NodeUnreachable,
     RefusedByNode,
     StreamBroken,
 )
@@ -39,17 +43,21 @@ if TYPE_CHECKING:
     from outcry.exchange.types.events import AccountEvent
 
 E = TypeVar("E", bound="AccountEvent")
+T = TypeVar("T")
 
 log = get_logger(__name__)
 
 UPDATES_WAITING_ITEMS_MAX = 256  # unread updates; then the socket is not read further
-ATTEMPTS_MAX = 8  # connections in a row that brought no update: `StreamBroken`
+ATTEMPTS_MAX = 8  # connections with unusable frames, and no update between: `StreamBroken`
+QUIET_ATTEMPTS_MAX = 8  # in a row without a snapshot; then `on_outage` hears of it, once
 PAUSE_S_MIN = 0.1  # between two connections, doubled each time
 PAUSE_S_MAX = 3.0
 STEADY_S_MIN = 30.0  # a connection that lasted so long counts as a good one, updates or not
 SNAPSHOT_TIMEOUT_S = 10.0  # a node that does not send one counts as lost
 
-_PASSING = frozenset({"E412", "E483", "E484", "E485", "E487", "E494"})  # reconnecting helps
+_PASSING = frozenset(  # the node is busy, slow or starting: asking again helps
+    {"E412", "E429", "E483", "E484", "E485", "E487", "E491", "E494", "E605", "E643", "E644"}
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,6 +122,10 @@ class Lost(Exception):
     """Raised when a stream has to reconnect."""
 
 
+class Unusable(Lost):
+    """Raised when a node sends a frame that is malformed or out of order."""
+
+
 class Stream:
     """An asynchronous iterator of `Update`."""
 
@@ -124,7 +136,7 @@ class Stream:
         self._sender, self._receiver = trio.open_memory_channel[Update](UPDATES_WAITING_ITEMS_MAX)
         self._book = LocalBook(key.get("market", "")) if channel == "book" else None
         self._fault: ClientFault | None = None
-        self._idle = 0
+        self._failures = self._unusable = self._absences = 0  # connections in a row
         self._connections = self._snapshots = self._updates = self._gaps = 0
 
     def __aiter__(self) -> "Stream":
@@ -155,7 +167,6 @@ class Stream:
         # Without a checkpoint: a listener that left meanwhile would cancel what is raised here.
         with self._sender:
             while True:
-                self._idle += 1
                 self._connections += 1
                 began = trio.current_time()
                 endpoint = self._nodes.endpoints[0]
@@ -163,18 +174,23 @@ class Stream:
                     async with open_socket(self._nodes) as socket:
                         await self._follow(socket)
                 except (SocketEnded, Lost) as lost:
-                    reason = str(lost)
+                    reason, is_unusable = str(lost), isinstance(lost, Unusable)
                 except ClientFault as fault:
                     self._fault = fault
                     return
                 if trio.current_time() - began > STEADY_S_MIN:
-                    self._idle = 0
-                if self._idle >= ATTEMPTS_MAX:
-                    self._fault = StreamBroken(self._channel, self._idle, reason)
+                    self._failures = self._unusable = 0
+                self._failures += 1
+                self._absences += 1
+                self._unusable += is_unusable
+                if self._unusable >= ATTEMPTS_MAX:
+                    self._fault = StreamBroken(self._channel, self._unusable, reason)
                     return
+                if self._absences == QUIET_ATTEMPTS_MAX:
+                    self._nodes.on_outage(StreamBroken(self._channel, self._absences, reason))
                 log.info("stream_lost", channel=self._channel, reason=reason)
                 self._nodes.demote(endpoint)
-                pause = PAUSE_S_MIN if self._idle <= 1 else min(pause * 2, PAUSE_S_MAX)
+                pause = PAUSE_S_MIN if self._failures == 1 else min(pause * 2, PAUSE_S_MAX)
                 await trio.sleep(pause)
 
     async def _follow(self, socket: "Socket") -> None:
@@ -190,15 +206,16 @@ class Stream:
                     waiting.deadline = float("inf")
                     expected = frame.sequence + 1
                     self._snapshots += 1
+                    self._absences = 0
                     await self._hand_on(frame, is_snapshot=True)
                 elif frame.type == "update":
                     if frame.sequence != expected:
                         self._gaps += 1
-                        raise Lost(f"update {frame.sequence} where {expected} was due")
+                        raise Unusable(f"update {frame.sequence} where {expected} was due")
                     expected += 1
                     self._updates += 1
-                    self._idle = 0
                     await self._hand_on(frame, is_snapshot=False)
+                    self._failures = self._unusable = 0
         raise Lost(f"no snapshot within {SNAPSHOT_TIMEOUT_S:g} s")
 
     async def _hand_on(self, frame: Frame, *, is_snapshot: bool) -> None:
@@ -211,7 +228,7 @@ class Stream:
                 book = take(change, frame.height)
             except (BookDiverged, msgspec.ValidationError) as error:
                 self._gaps += 1
-                raise Lost(complaint(error)) from None
+                raise Unusable(complaint(error)) from None
         fields = frame.sequence, frame.height, frame.data, book, events, frame.more
         await self._sender.send(Update(self._channel, is_snapshot, *fields))
 
@@ -224,22 +241,36 @@ async def open_stream(nodes: Nodes, channel: str, key: Mapping[str, str]) -> Asy
         yield stream
 
 
+async def patiently(read: Callable[[], Awaitable[T]]) -> T:
+    """Make a request on behalf of a stream: like the stream, it waits for a node that is away."""
+    pause = PAUSE_S_MIN
+    while True:
+        try:
+            return await read()
+        except (NodeUnreachable, RefusedByNode) as fault:
+            if isinstance(fault, RefusedByNode) and fault.code not in _PASSING:
+                raise
+            log.info("read_repeated", code=fault.code, reason=fault.sentence)
+        await trio.sleep(pause)
+        pause = min(pause * 2, PAUSE_S_MAX)
+
+
 def read_frame(data: bytes) -> Frame:
-    """Decode a frame of the stream, or raise `Lost`."""
+    """Decode a frame of the stream, or raise `Unusable`."""
     try:
         return msgspec.json.decode(data, type=Frame)
     except UNDECODABLE as error:
-        raise Lost(f"a frame that cannot be read: {complaint(error)}") from None
+        raise Unusable(f"a frame that cannot be read: {complaint(error)}") from None
 
 
 def read_events(data: dict[str, Any]) -> tuple[EventView, ...]:
-    """The events of an account, without kinds that are not known here. Errors: `Lost`."""
+    """The events of an account, without kinds that are not known here. Errors: `Unusable`."""
     try:
         raw_events = msgspec.convert(data.get("events", []), list[dict[str, Any]])
         known = ((EVENT_KINDS.get(event.get("type", "")), event) for event in raw_events)
         return tuple(msgspec.convert(event, kind) for kind, event in known if kind is not None)
     except msgspec.ValidationError as error:
-        raise Lost(f"an event that cannot be read: {complaint(error)}") from None
+        raise Unusable(f"an event that cannot be read: {complaint(error)}") from None
 
 
 def refuse(error: dict[str, str]) -> None:

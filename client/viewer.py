@@ -51,12 +51,13 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.primitives.text.times import Time, read_time
 
 if TYPE_CHECKING:  # methods that need more than answers import it: see `client.glance`
-    from collections.abc import AsyncIterator, Iterable, Sequence
+    from collections.abc import AsyncIterator, Callable, Iterable, Sequence
     from contextlib import AbstractAsyncContextManager
 
     from outcry.answers.queries import Query, Response
     from outcry.client.envelopes.proofs import Proofs, ProvenAccount
     from outcry.client.envelopes.sealing import Seals
+    from outcry.client.faults import StreamBroken
     from outcry.client.files import Progress
     from outcry.client.ledger.reading import OwnerLedger
     from outcry.client.markets.known_tokens import KnownTokens
@@ -541,13 +542,20 @@ class Viewer(Listener, AccountOrderQueries, ViewerFeatures):
 
             async with viewer.stream("trades", market="BTC-USD") as updates: ...
 
-        If the connection drops, the stream reconnects and starts with a new snapshot. Use `tape` if
-        you must not miss any trades. With `interval="100ms"`, a book has at most ten updates a
-        second.
+        If the connection drops, the stream keeps trying until a node is back, and then starts with
+        a new snapshot. Use `tape` if you must not miss any trades. With `interval="100ms"`, a book
+        has at most ten updates a second.
         """
         from outcry.client.stream import open_stream
 
         return open_stream(self._nodes, channel, key)
+
+    def on_outage(self, hear: Callable[[StreamBroken], None]) -> None:
+        """Call `hear` instead of logging a warning if a stream has had no node for some seconds.
+
+        It is called once for each stream and outage, and must not block. The stream goes on trying.
+        """
+        self._nodes.on_outage = hear
 
     def _market(self, symbol: str) -> str:
         return f"/v1/markets/{self._known.find(symbol)[1].symbol}"

@@ -2,6 +2,7 @@
 
 import sys
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
 
@@ -201,6 +202,7 @@ def listen(options: OwnerOptions, room: RoomArgument) -> None:
     from outcry.cli.chat.terminal.conversation import Conversation, plain
     from outcry.cli.chat.terminal.rooms import open_room
     from outcry.cli.running import run
+    from outcry.client import NodeUnreachable
 
     opened, conversation = _opened(room, options.wallet), Conversation(is_numbered=False)
 
@@ -216,7 +218,8 @@ def listen(options: OwnerOptions, room: RoomArgument) -> None:
                     print_json_line(message_row(item))
                     continue
                 if strangers := conversation.strangers([item]):
-                    conversation.call(strangers, await place.viewer.names(strangers))
+                    with suppress(NodeUnreachable):  # the message is shown with its address
+                        conversation.call(strangers, await place.viewer.names(strangers))
                 if text := conversation.hear(item):
                     typer.echo(plain(text))
 

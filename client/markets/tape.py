@@ -6,16 +6,14 @@ is read from the history, page by page.
 """
 
 from collections.abc import AsyncIterator, Awaitable, Callable
-from typing import TYPE_CHECKING
+from functools import partial
 
 import msgspec
 import trio
 
 from outcry.answers.markets import TradesData, TradeView
 from outcry.client.faults import StreamBroken
-
-if TYPE_CHECKING:
-    from outcry.client.stream import Stream
+from outcry.client.stream import Stream, patiently
 
 PAGE_TRADES_MAX = 1_000  # as many as a node gives in one answer
 READS_MAX = 8  # in a row that did not bring the next trade: `StreamBroken`
@@ -25,7 +23,7 @@ Read = Callable[[int, int], Awaitable[list[TradeView]]]
 """Trades from a number on, as many as wanted; a node that is behind gives fewer, or older ones."""
 
 
-async def whole_tape(updates: "Stream", read: Read, after: int | None) -> AsyncIterator[TradeView]:
+async def whole_tape(updates: Stream, read: Read, after: int | None) -> AsyncIterator[TradeView]:
     """The trades after number `after`, or after the newest one when the stream begins.
 
     Errors: `StreamBroken` when no node has the missing ones, and those of the stream.
@@ -50,7 +48,8 @@ async def _missing(read: Read, first: int, end: int) -> list[TradeView]:
     """Trades from number `first` on, below `end`: at least one, at most a page."""
     count = min(end - first, PAGE_TRADES_MAX)
     for _ in range(READS_MAX):
-        found = [trade for trade in await read(first, count) if trade.number >= first]
+        page = await patiently(partial(read, first, count))
+        found = [trade for trade in page if trade.number >= first]
         if found and [trade.number for trade in found] == [*range(first, first + len(found))]:
             return found
         await trio.sleep(READ_PAUSE_S)

@@ -9,7 +9,7 @@ import trio
 
 from outcry.answers.chat import SealedMessages, SealedView
 from outcry.chat.private import Outgoing
-from outcry.client.faults import ClientFault, StreamBroken
+from outcry.client.faults import ClientFault, NodeUnreachable, StreamBroken, Unanswered
 from outcry.client.logs import get_logger
 from outcry.client.stream import PAUSE_S_MAX, PAUSE_S_MIN, Lost, read_frame, refuse
 from outcry.client.talk import AllSaid
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 log = get_logger(__name__)
 
-ATTEMPTS_MAX: Final = 1_200  # an hour without a node: `StreamBroken`; people close their laptops
+REFUSALS_MAX: Final = 1_200  # an hour of connections that a node refuses: `StreamBroken`
 PAGE_MESSAGES: Final = 1_000  # as many as a node shows at once
 FOLLOWED_ITEMS_MAX: Final = 64  # more rooms are looked into once a minute
 
@@ -95,14 +95,13 @@ class Traffic:
         """
         from outcry.client.transport.websocket import SocketEnded, open_socket
 
-        pause, idle = PAUSE_S_MIN, 0
+        pause, refusals = PAUSE_S_MIN, 0
         while True:
-            idle += 1
             try:
                 async with open_socket(self._nodes) as socket:
                     self._socket, self._followed = socket, set()
                     await begin()
-                    pause, idle = PAUSE_S_MIN, 0
+                    pause, refusals = PAUSE_S_MIN, 0
                     while True:
                         frame = read_frame(await socket.receive())
                         if frame.type == "error":
@@ -117,10 +116,11 @@ class Traffic:
                 reason = str(lost)
             except ClientFault as fault:
                 reason = fault.sentence
+                refusals += not isinstance(fault, NodeUnreachable | Unanswered)
             finally:
                 self._socket = None
-            if idle >= ATTEMPTS_MAX:
-                return StreamBroken("private", idle, reason)
+            if refusals >= REFUSALS_MAX:
+                return StreamBroken("private", refusals, reason)
             log.info("private_stream_lost", reason=reason)
             self._nodes.demote(self._nodes.endpoints[0])
             await trio.sleep(pause)

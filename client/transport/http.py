@@ -20,7 +20,13 @@ import msgspec
 import trio
 
 from outcry.answers.sign_in import SCOPE_HEADER
-from outcry.client.faults import NodeMisbehaved, NodeUnreachable, RefusedByNode, Unanswered
+from outcry.client.faults import (
+    NodeMisbehaved,
+    NodeUnreachable,
+    RefusedByNode,
+    StreamBroken,
+    Unanswered,
+)
 from outcry.client.logs import get_logger
 from outcry.client.transport.trust import authorities, reason_of
 from outcry.client.views import Status
@@ -134,10 +140,15 @@ class _HistoryLost(_Lost):
         self.fault.code, self.fault.args, self.fault.advice = error.code, error.args, error.advice
 
 
+def _warn_of_outage(fault: StreamBroken) -> None:
+    log.warning("stream_waits_for_node", reason=fault.told()[0])
+
+
 class Nodes:
     """The HTTP client for the nodes of one network. The one that answered last is asked first.
 
     A busy network is sent the same again for `busy_s` seconds, and `on_busy` hears why each time.
+    `on_outage` hears of each stream that keeps waiting for a node.
     `on_status` gets each status that a trader reads before it signs. `tokens` has the token of each
     endpoint at which the trader is signed in; one that its node no longer counts is removed.
     """
@@ -161,6 +172,7 @@ class Nodes:
         self.tokens: dict[str, str] = {}
         self.busy_s = BUSY_S
         self.on_busy: Callable[[RefusedByNode], None] = lambda _: None
+        self.on_outage: Callable[[StreamBroken], None] = _warn_of_outage
         self.on_status: Callable[[Status], None] = lambda _: None
 
     async def aclose(self) -> None:

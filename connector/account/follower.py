@@ -50,16 +50,25 @@ class Follower:
 
         Errors: `ConnectorJournalUnusable`, `ConnectorTooFarBehind`.
         """
+        self._trader.on_outage(self._on_outage)
         while True:
             try:
                 await self._follow()
             except ClientFault as fault:
-                reason = self._explain(fault)
-                if fault.code != self._trouble:
-                    self._warn(f"cannot follow the account, still trying: {fault.code} {reason}")
-                self._trouble = fault.code
+                self._report(fault)
             self._mirror.is_live = False
             await trio.sleep(RECONNECT_PAUSE_S)
+
+    def _on_outage(self, fault: StreamBroken) -> None:
+        if fault.channel == "account":
+            self._mirror.is_live = False
+            self._report(fault)
+
+    def _report(self, fault: ClientFault) -> None:
+        reason = self._explain(fault)
+        if fault.code != self._trouble:
+            self._warn(f"cannot follow the account, still trying: {fault.code} {reason}")
+        self._trouble = fault.code
 
     async def run_clock(self) -> None:
         """Keep the journal's time recent while nothing happens to the account, until cancelled."""

@@ -101,12 +101,29 @@ async def test_a_node_that_is_too_slow_to_serve_is_tried_again(serve_node: Serve
     assert found.sequence == 1
 
 
-async def test_a_stream_that_never_comes_back_ends_with_a_reason(
+async def test_a_stream_outlasts_an_outage_and_reports_it_once(
+    serve_node: Serve, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("outcry.client.stream.PAUSE_S_MAX", 0.001)
+    monkeypatch.setattr("outcry.client.stream.PAUSE_S_MIN", 0.001)
+    node, outages = await serve_node(), list[StreamBroken]()
+    starting = [{"type": "error", "id": None, "error": {"code": "E605", "message": "wait"}}]
+    away = [[], starting] * 10
+    node.streams = [[frame("snapshot", 0, {})], *away, [frame("snapshot", 7, {}), "wait"]]
+    async with Viewer.connect(node.url) as viewer:
+        viewer.on_outage(outages.append)
+        async with viewer.stream("blocks") as updates:
+            assert [(await anext(updates)).sequence for _ in range(2)] == [0, 7]
+    assert [fault.channel for fault in outages] == ["blocks"]
+
+
+async def test_a_stream_of_unusable_frames_ends_with_a_reason(
     serve_node: Serve, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("outcry.client.stream.PAUSE_S_MAX", 0.01)
     monkeypatch.setattr("outcry.client.stream.PAUSE_S_MIN", 0.01)
     node = await serve_node()
+    node.streams = [["{"] for _ in range(8)]
     with pytest.raises(StreamBroken, match="trades stream broke"):
         await collect(node.url, 1)
     assert len(node.subscriptions) == 8

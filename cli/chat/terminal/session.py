@@ -63,6 +63,7 @@ class Session:
     async def run(self, screen: "Screen") -> None:
         """Run until the user leaves. Errors: those of the streams."""
         self._screen = screen
+        self.room.viewer.on_outage(lambda _: self._note_outage())
         commands = Commands(self)
         async with trio.open_nursery() as nursery:
             nursery.start_soon(self._steadily, self._listen)
@@ -125,13 +126,16 @@ class Session:
             try:
                 await watch(*about)
             except (NodeUnreachable, StreamBroken):
-                if not self._is_cut_off:
-                    self.notice(
-                        "no node answers; trying again. If OUTCRY_NODE lists several, separated "
-                        "by commas, another one takes over at once"
-                    )
-                self._is_cut_off = True
+                self._note_outage()
                 await trio.sleep(AGAIN_S)
+
+    def _note_outage(self) -> None:
+        if not self._is_cut_off:
+            self.notice(
+                "no node answers; trying again. If OUTCRY_NODE lists several, separated "
+                "by commas, another one takes over at once"
+            )
+        self._is_cut_off = True
 
     async def _listen(self) -> None:
         for decision in await self.room.decisions():

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import AsyncIterator, Sequence
 from contextlib import aclosing, asynccontextmanager
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -45,14 +46,17 @@ class MarketplaceTrader(SheetMethods, BuyingMethods, StepMethods, FeaturingMetho
             yield changes
 
     async def _changes(self, updates: Stream) -> AsyncGenerator[PurchaseView, None]:
+        from outcry.client.stream import patiently
+
+        read_due = partial(self.all_purchases_of, self._client.address, only="turn")
         async for update in updates:
             if update.is_snapshot:
-                for purchase in await self.all_purchases_of(self._client.address, only="turn"):
+                for purchase in await patiently(read_due):
                     yield purchase
             numbers = {one.purchase for one in update.events_of(PurchaseChanged)}
             numbers |= {one.purchase for one in update.events_of(ReviewChanged)}
             for number in sorted(numbers):
-                yield await self.purchase(number)
+                yield await patiently(partial(self.purchase, number))
 
     @asynccontextmanager
     async def room(self, purchase: int, path: str | Path) -> AsyncIterator[PurchaseRoom]:

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 import trio
 
-from outcry.client import StreamBroken, TradeView, Viewer
+from outcry.client import NodeUnreachable, StreamBroken, TradeView, Viewer
 from outcry.client.markets.tape import READS_MAX, whole_tape
 from outcry.client.stream import Update
 from outcry.node.api.channels.trades import SNAPSHOT_TRADES
@@ -141,6 +141,15 @@ async def test_a_node_that_is_behind_is_asked_again(autojump_clock):  # noqa: AR
         return [TradeView(n, 0, 0, 1, 1, "buy", 1, 2) for n in answers.pop(0)]
 
     assert await follow([told(4)], read, 1) == [2, 3, 4]
+
+
+async def test_the_tape_waits_for_a_node_that_leaves_during_a_gap(autojump_clock):  # noqa: ARG001
+    async def read(first: int, _count: int) -> list[TradeView]:
+        if trio.current_time() < 3_600:
+            raise NodeUnreachable("http://node", "nobody answers")
+        return [TradeView(first, 0, 0, 1, 1, "buy", 1, 2)]
+
+    assert await follow([told(3)], read, 1) == [2, 3]
 
 
 async def test_a_gap_that_no_node_can_fill_ends_the_tape(autojump_clock):  # noqa: ARG001
