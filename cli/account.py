@@ -17,7 +17,12 @@ from outcry.cli.options import (
     YesOption,
     is_number,
 )
-from outcry.cli.other_balances import money_elsewhere, outside_balances, remark_fields
+from outcry.cli.other_balances import (
+    money_elsewhere,
+    outside_balances,
+    remark_fields,
+    remarks_on_end,
+)
 from outcry.cli.output import instant, print_json, print_remarks, print_table
 from outcry.cli.parsing.group import ShowsByDefault
 from outcry.cli.payments import payment
@@ -47,7 +52,8 @@ def show(options: TraderOptions, address: ShownArgument = None) -> None:
     async def work(viewer: "Viewer") -> dict[str, Any]:
         at = subaccount_address(viewer.network, *await find(viewer))
         found = await viewer.account(at)
-        return _as_json(viewer, found) | remark_fields(await money_elsewhere(viewer, found))
+        remarks = await remarks_on_end(viewer) or await money_elsewhere(viewer, found)
+        return _as_json(viewer, found) | remark_fields(remarks)
 
     result = ask(options.node, work)
     if options.as_json:
@@ -83,7 +89,7 @@ def list_accounts(options: OwnerOptions, address: OwnerArgument = None) -> None:
     async def work(viewer: "Viewer") -> dict[str, Any]:
         owner, _ = await find(viewer)
         accounts = await viewer.accounts_of(owner)
-        remarks = await outside_balances(viewer, accounts)
+        remarks = await remarks_on_end(viewer) or await outside_balances(viewer, accounts)
         return {"accounts": [_as_json(viewer, one) for one in accounts]} | remark_fields(remarks)
 
     result = ask(options.node, work)

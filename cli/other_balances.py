@@ -62,6 +62,21 @@ async def outside_balances(viewer: "Viewer", accounts: "Sequence[AccountView]") 
     return list({remark.text: remark for remark in remarks}.values())
 
 
+def remark_on_end(viewer: "Viewer") -> Remark:
+    """The remark that the vault has stopped."""
+    vault = f"0x{viewer.genesis.vault.hex()}"
+    line = (
+        "the vault has stopped for good, so balances in the exchange no longer count; to see what "
+        f"it still owes: outcry exit --dry-run --evm URL --vault {vault}"
+    )
+    return Remark("vault", line, {"vault": vault})
+
+
+async def remarks_on_end(viewer: "Viewer") -> list[Remark]:
+    """That remark, if the node says that the vault has stopped."""
+    return [remark_on_end(viewer)] if (await viewer.status()).evm.stopped else []
+
+
 def remark_fields(remarks: Sequence[Remark]) -> dict[str, Any]:
     """The fields of a command's result that hold these remarks, as figures and as lines."""
     return {

@@ -213,8 +213,8 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
     ) -> OwnerHoldings:
         """Return all holdings of the wallet, including private ones and money in transit.
 
-        Any part that cannot be read is named in `unread`. If you give an `address`, or act for
-        another owner, you get only the public holdings.
+        Any part that cannot be read is named in `unread`, as is all once the vault has stopped. If
+        you give an `address`, or act for another owner, you get only the public holdings.
         """
         from outcry.client.holdings.complete import complete_holdings
 
@@ -347,9 +347,9 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
         A step that fails does not stop the others, so check the report's `failed`, `left` and
         `is_complete`. Set `receive_s` to wait up to that long until the chain has paid. The notes
         of an error name the steps before it. After an error or a crash, call this again with a new
-        plan: nothing is paid twice.
+        plan: nothing is paid twice. If the exchange ends meanwhile, the report `has_ended`.
 
-        Errors: `NotOwnAccounts`; `RefusedByNode` (E420) if the exchange has ended.
+        Errors: `NotOwnAccounts`; `RefusedByNode` (E420) if the exchange had ended before.
         """
         from outcry.client.unwinding.running import Unwinding
 

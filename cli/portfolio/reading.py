@@ -81,9 +81,13 @@ async def read_holdings(viewer: "Viewer", at: bytes, reference: str | None) -> "
 async def _visible_holdings(viewer: "Viewer", at: bytes, reference: str | None) -> "OwnerHoldings":
     from msgspec.structs import replace
 
+    from outcry.client.holdings.ending import after_the_end, has_ended
+
     if hasattr(viewer, "wallet"):  # importing `Trader` would slow down a look at somebody else
         with progress("reading your holdings"):
             return await cast("Trader", viewer).holdings(reference=reference)
     found = await viewer.holdings(at, reference=reference)
+    if await has_ended(viewer):
+        return after_the_end(found)
     private = "private money and money in transit, which only the owner's wallet shows"
     return replace(found, unread=[*found.unread, private])

@@ -18,11 +18,12 @@ from outcry.cli.options import (
     days_in,
     is_number,
 )
-from outcry.cli.other_balances import money_elsewhere, remark_fields
+from outcry.cli.other_balances import money_elsewhere, remark_fields, remark_on_end
 from outcry.cli.output import instant, print_json, print_table, progress, say, waiting_may_end
 from outcry.cli.payments import payment
 from outcry.cli.routing import addresses
 from outcry.cli.wallet.api_key import api_key
+from outcry.cli.wallet.ended import mark_as_ended, print_ended
 from outcry.cli.wallet.files import import_key, new, new_key, recover, show
 from outcry.cli.wallet.other_chains import (
     ChainTransfer,
@@ -40,11 +41,6 @@ if TYPE_CHECKING:
     from outcry.answers.node import EvmView
     from outcry.client import Trader
     from outcry.exchange.envelope import Scope
-
-_VAULT_STOPPED = (
-    "warning: the vault has stopped for good, so free and reserved balances no longer count. "
-    "To see what it still owes you: outcry exit --dry-run --evm URL --vault 0x{vault}"
-)
 
 app = App(
     help="Create wallets and keys, deposit money, and claim withdrawals.",
@@ -96,35 +92,40 @@ DustOption = Annotated[
 def balance(options: TraderOptions, evm: EvmOption = "", chains: ChainsOption = None) -> None:
     """Show the balances in the exchange, on other chains and, with --evm, on the vault's."""
     from outcry.client import RefusedByNode
+    from outcry.client.holdings.ending import has_ended
     from outcry.primitives.secp256k1 import checksum_address
 
-    async def work(trader: "Trader") -> tuple[str, list[Remark], list[dict[str, Any]], str | None]:
-        address = checksum_address(trader.address)
-        remarks = []
-        with suppress(RefusedByNode):  # nothing was deposited yet
-            remarks = await money_elsewhere(trader, await trader.account(trader.address))
+    async def work(trader: "Trader") -> dict[str, Any]:
+        chain, remarks = trader.chain if evm else None, list[Remark]()
+        if is_stopped := await has_ended(trader, chain):
+            remarks.append(remark_on_end(trader))
+        else:
+            with suppress(RefusedByNode):  # nothing was deposited yet
+                remarks = await money_elsewhere(trader, await trader.account(trader.address))
         for find in wallet_remarks:
             remarks += await find(trader.wallet, options.wallet, chains)
-        balances = await _balances(trader, with_chain=bool(evm), needs_account=not (evm or remarks))
-        if (await trader.status()).evm.stopped:
-            typer.echo(_VAULT_STOPPED.format(vault=trader.genesis.vault.hex()), err=True)
-        return address, remarks, *balances
+        needs_account = not (evm or remarks)
+        rows, coin = await _balances(trader, with_chain=bool(evm), needs_account=needs_account)
+        if is_stopped:
+            await mark_as_ended(rows, trader, chain)
+        found = {"address": checksum_address(trader.address), "coin": coin, "tokens": rows}
+        return found | {"stopped": is_stopped} | remark_fields(remarks)
 
     with money_may_be_left():
-        address, remarks, rows, coin = as_trader(options, work, evm)
+        result = as_trader(options, work, evm)
     if options.as_json:
-        print_json({"address": address, "coin": coin, "tokens": rows} | remark_fields(remarks))
+        print_json(result)
         return
-    columns = ["token", "free>", "reserved>", "on chain>"]
-    print_table(
-        address,
-        columns,
-        [[row["token"], row["free"], row["reserved"], row["chain"] or "?"] for row in rows],
-    )
-    if coin is not None:
-        typer.echo(f"{coin} of the chain's own coin to pay for gas")
-    for remark in remarks:
-        typer.echo(remark.text)
+    rows = result["tokens"]
+    if result["stopped"]:
+        print_ended(result["address"], rows)
+    else:
+        cells = [[row["token"], row["free"], row["reserved"], row["chain"] or "?"] for row in rows]
+        print_table(result["address"], ["token", "free>", "reserved>", "on chain>"], cells)
+    if result["coin"] is not None:
+        typer.echo(f"{result['coin']} of the chain's own coin to pay for gas")
+    for line in result["remarks"]:
+        typer.echo(line)
 
 
 async def _balances(

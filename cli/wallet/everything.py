@@ -51,7 +51,8 @@ def withdraw_everything(options: TransferOptions, evm: str, *, receive: bool) ->
         print_json({"plan": _fields(plan)})
     else:
         outcome = {"done": report.done, "failed": report.failed, "left": _fields(report.left)}
-        print_json({"plan": _fields(plan), **outcome, "is_complete": report.is_complete})
+        verdict = {"is_complete": report.is_complete, "has_ended": report.has_ended}
+        print_json({"plan": _fields(plan), **outcome, **verdict})
     if report is not None:
         _check(report.failed)
 
@@ -97,12 +98,14 @@ def _agree(plan: "WithdrawalPlan", question: str, *, yes: bool) -> None:
 
 
 def _check(failed: "list[FailedStep]") -> None:
-    from outcry.client.unwinding.plans import WithdrawalIncomplete
+    from outcry.client.unwinding.plans import VAULT_STOPPED, WithdrawalIncomplete
 
     if failed:
         fault = WithdrawalIncomplete(f"{len(failed)} of the steps failed")
         for one in failed:
             fault.add_note(f"{_title(one.step)}: {one.code}, {one.message}; {one.advice}")
+            if one.code == VAULT_STOPPED:  # repeating the command does not help
+                fault.advice = one.advice
         raise fault
 
 
@@ -134,7 +137,9 @@ def _report_lines(report: "WithdrawalReport") -> Iterator[str]:
     yield from _section("still to do", map(_title, left.steps))
     yield from _section("has to wait", map(_waiting, staying))
     yield from _section("warnings", left.warnings)
-    if not report.is_complete:
+    if report.has_ended:
+        yield "to see what the vault still owes you: outcry exit --dry-run"
+    elif not report.is_complete:
         yield "for the rest, repeat later: outcry withdraw all"
     elif coming or left.steps:
         yield "nothing else is left; to await the payout: outcry withdraw all --receive --evm URL"

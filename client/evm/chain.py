@@ -345,6 +345,15 @@ class Chain:
         """Return whether the vault has paid a withdrawal."""
         return await self._view(self._genesis.vault, IS_CLAIMED, number, index) == 1
 
+    async def has_stopped(self) -> bool:
+        """Return whether the vault has stopped for good."""
+        return await self._view(self._genesis.vault, "stopped()") == 1
+
+    async def is_exited(self, index: int, token: int) -> bool:
+        """Return whether an emergency exit has paid a token of the account with this `index`."""
+        question = "is_exited(uint256,uint256)", index, token
+        return await self._view(self._genesis.vault, *question) == 1
+
     async def payment(self, number: int, index: int) -> Mined | None:
         """Return the transaction that paid a withdrawal, or None if there is none.
 

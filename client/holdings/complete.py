@@ -7,6 +7,7 @@ from msgspec.structs import replace
 
 from outcry.answers.holdings import HoldingRow, OwnerHoldings, total_of
 from outcry.client.holdings.device import DeviceHolding
+from outcry.client.holdings.ending import after_the_end, has_ended
 from outcry.client.holdings.transit import TRANSIT
 from outcry.exchange.types.subaccounts import subaccount_address
 from outcry.primitives.faults import Fault
@@ -25,6 +26,8 @@ async def complete_holdings(
     Money that moves between two readings would count twice or not at all, so both are repeated if
     the balances have changed meanwhile.
     """
+    if await has_ended(trader, trader._chain):
+        return after_the_end(await read_public())
     for _ in range(ATTEMPTS):
         public = await read_public()
         found = await with_device_parts(trader, public)

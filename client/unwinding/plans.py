@@ -14,6 +14,7 @@ from typing import Final, NamedTuple
 from outcry.client.faults import ClientFault
 
 TRANSIT: Final = "transit"
+VAULT_STOPPED: Final = "E420"
 BELOW_FEE: Final = "worth less than the fee for moving it"
 
 
@@ -120,6 +121,11 @@ class WithdrawalReport:
     done: list[PlannedStep]
     failed: list[FailedStep]
     left: WithdrawalPlan
+
+    @property
+    def has_ended(self) -> bool:
+        """Whether the vault has stopped meanwhile, and may not pay withdrawals that are `done`."""
+        return any(one.code == VAULT_STOPPED for one in self.failed)
 
     @property
     def is_complete(self) -> bool:

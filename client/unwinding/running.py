@@ -11,11 +11,13 @@ from outcry.client.unwinding.draft import Stage, Stages
 from outcry.client.unwinding.planning import make_plan, planners
 from outcry.client.unwinding.plans import (
     TRANSIT,
+    VAULT_STOPPED,
     FailedStep,
     KeyStillNeeded,
     PlannedStep,
     StepBlocked,
     Task,
+    WaitingMoney,
     WithdrawalPlan,
     WithdrawalReport,
 )
@@ -67,16 +69,29 @@ class Unwinding:
     async def withdraw(self, plan: WithdrawalPlan, receive_s: float) -> WithdrawalReport:
         """Carry out a plan, withdraw what is free then, and wait up to `receive_s` for that.
 
-        An error that ends the run has the steps so far as its notes.
+        If the vault stops, the report says so. Any other error that ends the run has the steps so
+        far as its notes.
         """
         try:
             return await self._withdraw(plan, receive_s)
         except Fault as fault:
+            if fault.code == VAULT_STOPPED:
+                return self._report_of_end(fault)
             for step in self._done:
                 fault.add_note(f"executed: {_title(step)}")
             for one in self._failed:
                 fault.add_note(f"failed with {one.code}: {_title(one.step)}")
             raise
+
+    def _report_of_end(self, fault: Fault) -> WithdrawalReport:
+        """The steps so far. Only an emergency exit can tell what is left, so it has no amounts."""
+        message, advice = fault.told()
+        rest = PlannedStep("vault", 0, "withdraw the rest", {}, {}, 0, "", "")
+        self._failed.append(FailedStep(rest, fault.code, message, advice))
+        what, reason = "all that the vault has not paid yet", f"{message}; {advice}"
+        unpaid = WaitingMoney("vault", 0, what, {}, reason, None, needs_key=False)
+        left = WithdrawalPlan([], [unpaid], {}, {}, None, [], [])
+        return WithdrawalReport(self._done, self._failed, left)
 
     async def _withdraw(self, plan: WithdrawalPlan, receive_s: float) -> WithdrawalReport:
         await self.carry_out(plan)
