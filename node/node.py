@@ -8,7 +8,8 @@ so it is known here only by `node.agreement.interface`.
 """
 
 import math
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
@@ -326,6 +327,15 @@ class Node:
         """See `node.api.node_interface`."""
         self.want_blocks()
         self.clock.want_checkpoint()
+
+    @contextmanager
+    def at_checkpoints(self, hear: Callable[[], None]) -> Iterator[None]:
+        """See `node.api.node_interface`."""
+        self.ledger.at_checkpoint.append(listener := lambda _: hear())
+        try:
+            yield
+        finally:
+            self.ledger.at_checkpoint.remove(listener)
 
     def closed(self) -> RemoteFault | None:
         """Why no orders are taken; None while the vault lives and execution keeps up."""

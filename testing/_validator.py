@@ -60,10 +60,11 @@ class Validator:
         """Make empty blocks up to a signed state whenever a client waits for one."""
         while True:
             await self._clock.checkpoint_wanted.wait()
-            self._clock.checkpoint_wanted = trio.Event()
             async with self._turn:
-                while self.height % CHECKPOINT_HEIGHTS and not self.node.checkpoint(self.height):
+                regular = self.height + CHECKPOINT_HEIGHTS - self.height % CHECKPOINT_HEIGHTS
+                while self.height < regular:  # a report can take several blocks
                     await self._observe([])
+                self._clock.checkpoint_wanted = trio.Event()  # those who still wait ask again
 
     async def report_deposits(self, deposits: Sequence[tuple[bytes, int, int]]) -> None:
         """Report (account, token, units) as if a vault had them; until they are credited."""

@@ -1,5 +1,7 @@
 """The interface through which the API uses a node; `node.Node` satisfies it structurally."""
 
+from collections.abc import Callable
+from contextlib import AbstractContextManager
 from typing import Protocol
 
 from outcry.answers.node import Status
@@ -87,6 +89,9 @@ class NodeInterface(Protocol):
 
     def want_checkpoint(self) -> None:
         """Have blocks made until validators sign a state: a client waits for a proof."""
+
+    def at_checkpoints(self, hear: Callable[[], None]) -> AbstractContextManager[None]:
+        """In this block, call `hear` whenever the exchange is in a state that validators sign."""
 
     def closed(self) -> RemoteFault | None:
         """Why no orders are taken; None while they are."""

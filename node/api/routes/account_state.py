@@ -19,7 +19,6 @@ from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.routes.fees import standing_view
 from outcry.node.api.routes.markets import side_text
 from outcry.node.api.texts import hexed
-from outcry.node.execution.executor import CHECKPOINT_HEIGHTS
 from outcry.node.execution.history import KINDS
 
 SIGNED_S_MAX: Final = 2.0  # signatures that take longer: those under a later state are waited for
@@ -205,15 +204,23 @@ async def signed_proof(node: NodeInterface, address: bytes) -> accounts.SignedPr
     Errors: `UnknownAccount`.
     """
     while True:
-        node.want_checkpoint()
-        height = node.exchange.height
-        if height % CHECKPOINT_HEIGHTS == 0 or node.checkpoint(height) is not None:
-            proof = account_proof(node, address)
-            with trio.move_on_after(SIGNED_S_MAX):
-                while (signed := with_signatures(node, proof)) is None:
-                    await trio.sleep(_LOOK_S)
-                return signed
-        await trio.sleep(_LOOK_S)
+        proof = account_proof(node, address)
+        if node.checkpoint(proof.height) is None:
+            proof = await _at_next_checkpoint(node, address)
+        with trio.move_on_after(SIGNED_S_MAX):
+            while (signed := with_signatures(node, proof)) is None:
+                await trio.sleep(_LOOK_S)
+            return signed
+
+
+async def _at_next_checkpoint(node: NodeInterface, address: bytes) -> accounts.ProofView:
+    """An account's proof, taken as the block is executed: the next one can follow at once."""
+    proofs: list[accounts.ProofView] = []
+    with node.at_checkpoints(lambda: proofs.append(account_proof(node, address))):
+        while not proofs:
+            node.want_checkpoint()
+            await trio.sleep(_LOOK_S)
+    return proofs[0]
 
 
 def with_signatures(

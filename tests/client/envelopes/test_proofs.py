@@ -7,11 +7,13 @@ from typing import Any, TypeVar
 import msgspec
 import pytest
 
-from outcry.client import AccountUnproven, Trader, Viewer, Wallet
+from outcry.client import AccountUnproven, Trader, Viewer, Wallet, synchronous
 from outcry.client.envelopes.proofs import Proofs
 from outcry.client.transport.http import Nodes
 from outcry.exchange.envelope import Scope
 from outcry.exchange.money.accounts import KeyRecord
+from outcry.node.execution.executor import CHECKPOINT_HEIGHTS
+from outcry.testing import LocalNode
 from tests.node.api.api_served import Furnished, served
 
 T = TypeVar("T")
@@ -117,3 +119,14 @@ async def test_no_program_of_a_wallet_takes_an_older_proof_than_one_of_them_has_
     async with Trader.connect(outcry_node.url, Wallet.load(file, "secret")) as trader:
         with pytest.raises(AccountUnproven, match="was proven before"):
             await trader.proven_account(trader.address)
+
+
+@pytest.mark.long
+def test_a_node_whose_clock_stands_proves_the_very_next_checkpoint(outcry_node: LocalNode) -> None:
+    with synchronous.Viewer.connect(outcry_node.url) as viewer:
+        for _ in range(4):
+            outcry_node.advance(1)
+            height = outcry_node.height
+            viewer.proven_counter("none")
+            outcry_node.advance(0)
+            assert outcry_node.height < height + 3 * CHECKPOINT_HEIGHTS
