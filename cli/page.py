@@ -63,15 +63,15 @@ def page(
         _print_result({"sha256": digest}, digest, as_json=options.as_json)
         return
     listed = [chain for find in page_listings for chain in find(wallet, chains)]
-    start = Start(endpoints(options.node), "0x" + ask(options.node, _network_of).hex(), listed)
-    if known_network() is None:
+    network, is_named = "0x" + ask(options.node, _network_of).hex(), known_network() is not None
+    # The page takes a network that it is given for the trader's word, and otherwise asks for one.
+    start = Start(endpoints(options.node), network if is_named else None, listed)
+    if not is_named:
         say(f"the network's id is a node's word; to be sure of it, set {NETWORK_VARIABLE}")
 
     def announce(url: str) -> None:
-        result = {"url": url, "network": start.network, "sha256": digest}
-        text = (
-            f"network {start.network}\npage    {digest}\nOpen {url} in your browser. Ctrl-C ends."
-        )
+        result = {"url": url, "network": network, "sha256": digest}
+        text = f"network {network}\npage    {digest}\nOpen {url} in your browser. Ctrl-C ends."
         _print_result(result, text, as_json=options.as_json)
 
     run(lambda: serve(installed, start, port, announce))

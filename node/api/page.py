@@ -56,7 +56,8 @@ _NAMED_BY_HASH: Final = frozenset({".js", ".css", ".wasm"})  # so browsers may k
 
 
 class Start(msgspec.Struct, frozen=True):
-    """The page's startup settings: nodes to ask instead of its server, network id, and chains."""
+    """The page's startup settings: nodes to ask instead of its server, the id of the network if
+    the trader has named it, and chains."""
 
     nodes: Sequence[str] = ()
     network: str | None = None

@@ -15,8 +15,12 @@ from tests.still_node import still_node
 
 
 @pytest.mark.process
-def test_the_page_is_served_until_ctrl_c():
+@pytest.mark.parametrize("is_named", [True, False])
+def test_the_page_is_served_until_ctrl_c_and_told_only_a_named_network(is_named, monkeypatch):
     with still_node({}) as node:
+        network = "0x" + node.genesis.network_id().hex()
+        if is_named:
+            monkeypatch.setenv("OUTCRY_NETWORK", network)
         words = ["page", "--node", node.url, "--port", "0", "--json"]
         command = [sys.executable, "-m", "outcry.cli.main", *words]
         with subprocess.Popen(command, stdout=subprocess.PIPE) as process:
@@ -28,7 +32,7 @@ def test_the_page_is_served_until_ctrl_c():
                 process.send_signal(signal.SIGINT)
     assert index == page.installed_page().files["index.html"]
     assert start.pop("other_chains") == []
-    assert start == {"nodes": [node.url], "network": "0x" + node.genesis.network_id().hex()}
+    assert start == {"nodes": [node.url], "network": network if is_named else None}
     assert (told["sha256"], process.returncode) == (page.installed_page().digest(), 130)
 
 

@@ -18,7 +18,7 @@ from tests.features.tokens import journey
 from tests.page.browser import PHONE, serious_faults
 from tests.page.test_money import ROLLUP_MS, expect_free
 from tests.page.test_pages import fits
-from tests.page.trading import Form, cell, fact, number, press, rows, show
+from tests.page.trading import Form, cell, confirm_terms, fact, number, press, rows, show
 from tests.page.wallet import funded
 from tests.waiting import wait_until
 
@@ -96,6 +96,7 @@ def test_a_swap_brings_what_was_quoted_in_private(node, cluster, sign_in):
     assert serious_faults(page) == []
     assert not [url for url in asked if "1234" in url.partition("?")[2]]
     press(page, "Swap")
+    confirm_terms(page)
     expect_notice(page, "Swapped 1\u202f234.00 XOM")
     expect(field(page, "You pay")).to_have_value("")
 
@@ -188,6 +189,7 @@ def test_on_a_phone_the_first_provider_sets_the_price_and_a_range_order_fills(
     expect(field(page, "Lowest price")).to_have_value(re.compile("^28"))
     field(page, "ETH").fill("1")
     press(page, "Add liquidity")
+    confirm_terms(page)
     expect(fact(page, "Pool price")).to_have_text("3\u202f000 USD")
     expect(field(page, "ETH")).to_have_value("")
 
@@ -242,6 +244,7 @@ def test_a_later_token_is_bought_withdrawn_and_deposited_as_the_vault_has_it(nod
     expect(fact(page, "Route")).to_contain_text("LINK")
     bought = Decimal(field(page, "You get").input_value())
     press(page, "Swap")
+    confirm_terms(page)
     expect_notice(page, "LINK")
     page.goto(f"{node.url}/#/trade/LINK-USD")
     move("Withdraw", "5")

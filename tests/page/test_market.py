@@ -15,6 +15,7 @@ from outcry.client.synchronous import Trader
 from outcry.devnet.steering import steer
 from tests.client.terms.trusting import accept_any
 from tests.page.browser import PHONE, serious_faults
+from tests.page.trading import confirm_terms
 from tests.page.wallet import funded_many
 from tests.waiting import wait_until
 
@@ -309,6 +310,7 @@ def test_own_orders_are_marked_and_moved_by_mouse_keys_and_finger(sign_in, symbo
     expect(line).not_to_have_attribute("aria-valuetext", "10.00")
     dragged = int(line.get_attribute("aria-valuenow"))
     page.mouse.up()
+    confirm_terms(page)
     assert wait_for_order(trader, symbol, lambda order: order.price < 1_000).price == dragged
 
     expect(line).to_have_attribute("aria-disabled", "false")
@@ -326,6 +328,7 @@ def test_own_orders_are_marked_and_moved_by_mouse_keys_and_finger(sign_in, symbo
     for kind, heights in (("Start", [y]), ("Move", [y - 20]), ("Move", [y - 30]), ("End", [])):
         points = [{"x": x, "y": height} for height in heights]
         finger.send("Input.dispatchTouchEvent", {"type": f"touch{kind}", "touchPoints": points})
+    confirm_terms(phone)
     assert wait_for_order(trader, symbol, lambda order: order.price > dragged + 2).size == 5
     expect(line).to_have_attribute("aria-disabled", "false")
     phone.get_by_role("button", name="Cancel: Buy 5").tap()

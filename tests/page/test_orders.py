@@ -194,7 +194,7 @@ def test_a_phone_places_moves_and_cancels_a_stop(sign_in, wallets, other):
     press(form.element, "More")
     form.fill(trigger="0.25")
     press(form.element, "25%")
-    expect(fact(form.element, "Total")).to_have_text("625.00 USD")
+    expect(fact(form.element, "Total")).to_have_text("562.50 USD")
     boxes = form.element.locator("button, input:not([type=checkbox]), .check").evaluate_all(
         "all => all.map((it) => it.getBoundingClientRect().height)"
     )
@@ -210,7 +210,7 @@ def test_a_phone_places_moves_and_cancels_a_stop(sign_in, wallets, other):
     page.get_by_label("New price").fill("0.26")
     press(page, "Save")
     expect(orders(page, "Replaced")).to_have_count(1)
-    expect(cell(orders(page, "Waiting"), "Price")).to_have_text("Market if ≤ 0.2600")
+    expect(cell(orders(page, "Waiting"), "Price")).to_have_text("0.2350 if ≤ 0.2600")
     assert serious_faults(page) == []
     assert page.evaluate("document.documentElement.scrollWidth") == PHONE["viewport"]["width"]
     page.get_by_role("button", name="Cancel all").tap()

@@ -85,7 +85,11 @@ def run(bench, wallet, task, **given):
 
 
 def deposit(bench, wallet, token, units):
-    named = {"id": token, "address": bench.deployment.tokens[token].address.lower()}
+    named = {
+        "id": token,
+        "address": bench.deployment.tokens[token].address.lower(),
+        "isFounding": True,
+    }
     wallet.asked()
     return run(bench, wallet, "deposit", token=named, units=units)
 
@@ -110,7 +114,7 @@ def test_the_chains_own_coin_goes_with_the_deposit(bench, wallet):
 
 
 def test_the_largest_deposit_of_the_coin_leaves_enough_for_its_gas(cluster, bench):
-    coin = {"id": COIN, "address": bench.deployment.tokens[COIN].address}
+    coin = {"id": COIN, "address": bench.deployment.tokens[COIN].address, "isFounding": True}
     made = run(bench, new_wallet(cluster, bench), "depositAll", token=coin)
     assert made["units"] * COIN_SCALE > 0.99 * 10**18
 

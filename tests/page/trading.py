@@ -54,6 +54,11 @@ def press(within, name):
     within.get_by_role("button", name=name, exact=True).click()
 
 
+def confirm_terms(page):
+    """Answer the question about a later market or token."""
+    press(page.get_by_role("dialog", name="Confirm new terms"), "Confirm these terms")
+
+
 def fact(within, name):
     """The figure that stands beside a name."""
     return within.locator(f"dt:text-is('{name}') + dd")

@@ -1,6 +1,8 @@
 // Runs the page's module for the vault on behalf of test_vault.py, whose wallet answers on stdin.
 
 import { createInterface } from "node:readline";
+import { Pins } from "../../web/protocol/src/trust/pins.ts";
+import { Records } from "../../web/protocol/src/trust/records.ts";
 import { Chain, ChainFault, Vault } from "../../web/protocol/src/vault/index.ts";
 
 const { network, owner, task, ...given } = JSON.parse(process.argv[2]);
@@ -13,6 +15,7 @@ const wallet = {
     return answer.result;
   },
 };
+network.pins = new Pins({ ...network, records: new Records() });
 const vault = new Vault(new Chain(wallet, network.chainId), network, owner);
 
 const TASKS = {

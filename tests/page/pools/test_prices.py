@@ -14,7 +14,7 @@ from tests.page.test_liquidity import (  # noqa: F401
     other_trader,
 )
 from tests.page.test_pages import fits
-from tests.page.trading import Form, cell, fact, number, press, rows
+from tests.page.trading import Form, cell, confirm_terms, fact, number, press, rows
 from tests.page.wallet import funded
 
 
@@ -44,6 +44,7 @@ def test_a_pool_far_from_the_index_gets_the_sdks_warning_in_each_form(node, clus
     expect(box).to_be_focused()
     box.check()
     press(page, "Swap")
+    confirm_terms(page)
     expect_notice(page, "Swapped 0.10 ETH")
 
     page.get_by_role("link", name="Earn").click()
@@ -64,6 +65,7 @@ def test_a_position_in_a_listed_pool_grows_and_shrinks(cluster, sign_in):  # noq
     expect(field(page, "BTC")).to_be_visible()
     field(page, "USD").fill("100.1")
     press(page, "Add liquidity")
+    confirm_terms(page)
     press(position, "Add")
     field(dialog, "USD").fill("100")
     press(dialog, "Add liquidity")

@@ -7,6 +7,7 @@ import { hex, type Signed } from "./codec.ts";
 import type { Network } from "./network.ts";
 import { Refused } from "./refused.ts";
 import { DECIMALS_MAX, SYMBOL } from "./tokens.ts";
+import type { Listed } from "./trust/pins.ts";
 import { KIND } from "./views/encoders.ts";
 
 export const DISCOUNT_PPM_MAX = 990_000; // of a bid for seized pledges
@@ -35,6 +36,22 @@ const WRAPPING: readonly unknown[] = [
   ...[KIND.isolateBracket, KIND.openMarketWithPoolFee],
   ...[KIND.openRestrictedMarket, KIND.openRestrictedRoom],
 ];
+/** Actions whose first field is a market, or a token, and whose amounts depend on its terms. */
+const IN_MARKET: readonly unknown[] = [
+  ...[KIND.place, KIND.reduce, KIND.replace, KIND.commit, KIND.accept, KIND.setLeverage],
+  ...[KIND.addLiquidity, KIND.increaseLiquidity, KIND.fundReward, KIND.setCover, KIND.closeMarket],
+];
+const IN_TOKEN: readonly unknown[] = [
+  ...[KIND.withdraw, KIND.transfer, KIND.pay, KIND.addMargin, KIND.removeMargin, KIND.bid],
+  ...[KIND.convert, KIND.convertAndPay, KIND.flashLoan, KIND.shield, KIND.requestFullRollup],
+];
+const BOUGHT_WITH_AT = 8; // the token among the fields of a purchase
+export const CANCELS: unknown[] = [
+  KIND.cancel,
+  KIND.cancelClient,
+  KIND.cancelAll,
+  KIND.cancelAfter,
+];
 const NOBODY = hex(new Uint8Array(20));
 
 /** Throws E101 for the mistakes that come from what people type, and E426 for lost money. */
@@ -47,9 +64,34 @@ export function hasFence(actions: readonly Action[]): boolean {
   return actions.some(([kind]) => kind === KIND.fence);
 }
 
+/** Whether they do nothing but cancel orders: then late, or twice, is better than never. */
+export function onlyCancel(actions: readonly Action[]): boolean {
+  return actions.every(([kind]) => kind === KIND.fence || CANCELS.includes(kind));
+}
+
 /** Whether they trade, other than to get out of a position. */
 export function needSeal(actions: readonly Action[], network: Network): boolean {
   return actions.some((action) => trades(action) && !isWayOut(action, network));
+}
+
+/** The markets and tokens by whose terms an action's numbers were made. */
+export function listedIn(action: Action, network: Network): Listed[] {
+  const [kind, first, second, third] = action;
+  if (WRAPPING.includes(kind)) return listedIn(first as Action, network); // exits share its market
+  const markets = IN_MARKET.includes(kind) ? [first] : [];
+  const tokens = IN_TOKEN.includes(kind) ? [first] : [];
+  if (kind === KIND.convert || kind === KIND.convertAndPay) markets.push(...(second as number[]));
+  if (kind === KIND.fundReward) tokens.push(second);
+  if (kind === KIND.openMarket) tokens.push(second, third);
+  if (kind === KIND.buyItem) {
+    const [, route = []] = (action.at(-1) ?? []) as number[][];
+    markets.push(...route);
+    tokens.push(action[BOUGHT_WITH_AT]);
+  }
+  return [
+    ...markets.flatMap((id) => network.market(Number(id)) ?? []),
+    ...tokens.flatMap((id) => network.token(Number(id)) ?? []),
+  ];
 }
 
 /** A purchase trades if it has a route. */

@@ -46,7 +46,7 @@ export class Courier {
     return hex(envelopeId(wire, this.#network));
   }
 
-  /** Throws a refusal that is certain, or E446 or E445 with `isInDoubt`. */
+  /** Throws a node's refusal, or E446 or E445 with `isInDoubt`. */
   async deliver(wire: Uint8Array, earlier: readonly string[] = []): Promise<Receipt> {
     const id = this.idOf(wire);
     const body = { envelope: hex(wire) };
@@ -100,7 +100,7 @@ export class Courier {
     for (let pauseMs = POLL_MS_MIN; ; pauseMs = Math.min(1.25 * pauseMs, POLL_MS_MAX)) {
       await pause(pauseMs);
       const status = await this.#sharedStatus(id);
-      if (status?.state === "rejected") {
+      if (!status || status.state === "rejected") {
         // One that a node had refused may have taken the nonce after all.
         const survivor = await this.survivor(this.#kept.get(id)?.earlier ?? []);
         if (survivor) return this.outcome(survivor, until - Date.now());
@@ -142,6 +142,6 @@ export class Courier {
   }
 }
 
-function inDoubt(code: string, message: string, envelope: string): Refused {
-  return Object.assign(new Refused(code, message, LOOK_FIRST), { isInDoubt: true, envelope });
+export function inDoubt(code: string, message: string, envelope: string, next = LOOK_FIRST) {
+  return Object.assign(new Refused(code, message, next), { isInDoubt: true, envelope });
 }

@@ -12,11 +12,15 @@ import {
 } from "./markets.ts";
 import { isRefused, misbehaved } from "./refused.ts";
 import { type Token, tokensOf } from "./tokens.ts";
+import { Pins } from "./trust/pins.ts";
+import { Records, type Shared } from "./trust/records.ts";
 import type { Markets, Perpetuals } from "./views.ts";
 
 export type { Market, Token };
 
 const NO_SUCH_ROUTE = "E404";
+/** How far ahead of this machine's clock a node's block time is believed. */
+const AHEAD_MS_MAX = { real: 3_600_000, development: 86_400_000 };
 
 export class Network {
   /** In hex, and as the 32 bytes that every hash begins with. */
@@ -30,15 +34,20 @@ export class Network {
   readonly markets: Market[];
   /** Like fees and margins, it is brought up to date by `refreshParameters`. */
   epochMs: number;
+  readonly records: Records;
+  readonly pins: Pins;
 
   constructor(
     { id, genesis }: Founding,
     spot: Pick<Markets, "markets"> & Partial<Markets>,
     perpetual: Pick<Perpetuals, "markets">,
+    storage?: Shared,
   ) {
+    this.records = new Records(storage);
     this.id = id;
     this.idBytes = unhex(id);
     this.chainId = genesis.exchange.chain_id;
+    this.pins = new Pins(this);
     this.vault = genesis.vault;
     this.genesis = genesis;
     this.epochMs = genesis.epoch_ms;
@@ -54,8 +63,11 @@ export class Network {
     this.markets = all.filter(isFirst).sort((one, other) => one.id - other.id);
   }
 
-  /** Without `expectedId` it is the network of the first node that answers. */
-  static async open(api: Api, expectedId?: string): Promise<Network> {
+  /**
+   * Without `expectedId` it is the network of the first node that answers, and takes no deposit of
+   * real money. `storage` keeps what is confirmed and proven; in a browser it is `localStorage` unless told.
+   */
+  static async open(api: Api, expectedId?: string, storage?: Shared): Promise<Network> {
     const [founding, spot, perpetual] = await Promise.all([
       api.founding(expectedId),
       api.get<Markets>("/v1/markets"),
@@ -65,7 +77,9 @@ export class Network {
       }),
     ]);
     try {
-      return new Network(founding, spot, perpetual);
+      const network = new Network(founding, spot, perpetual, storage);
+      if (expectedId) network.pins.name(expectedId);
+      return network;
     } catch (error) {
       throw misbehaved(api.node, `markets that cannot be used (${(error as Error).message})`);
     }
@@ -79,6 +93,12 @@ export class Network {
 
   get hasPerpetuals(): boolean {
     return this.markets.some(({ kind }) => kind === "perpetual");
+  }
+
+  /** The block time from which to count an expiry: no node is to lengthen a signature's life. */
+  boundedTime(toldMs: number): number {
+    const aheadMs = AHEAD_MS_MAX[this.isDevelopment ? "development" : "real"];
+    return Math.min(toldMs, Date.now() + aheadMs);
   }
 
   market(symbolOrId: string | number): Market | undefined {

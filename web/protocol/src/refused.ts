@@ -12,7 +12,7 @@ export class Refused extends Error {
   retryAfterMs = 0;
   /** Whether an attempt may have been carried out all the same. */
   isInDoubt = false;
-  /** The id of the envelope to look for before anything is signed again; otherwise empty. */
+  /** The id of the envelope that was sent, if any. A node that refuses one can still pass it on. */
   envelope = "";
 
   constructor(code: string, message: string, next: string) {

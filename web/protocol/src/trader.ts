@@ -7,17 +7,25 @@
 
 import { type Action, addressBytes } from "./actions.ts";
 import type { Api } from "./api.ts";
-import { authorization, authorizeMessage, NS_PER_MS, SCOPE } from "./authorization.ts";
-import { checkActions, hasFence, needSeal } from "./checks.ts";
+import { SCOPE } from "./authorization.ts";
+import { checkActions, hasFence, listedIn, needSeal, onlyCancel } from "./checks.ts";
 import { hex } from "./codec.ts";
-import { Courier } from "./courier.ts";
+import { Courier, inDoubt } from "./courier.ts";
 import { publicKey, type Signer, sealEnvelope, signEnvelope } from "./envelope.ts";
-import { type Call, JOIN_MS, Joiner, ONLY_UNSEALED, ownStatus } from "./joining/joiner.ts";
+import {
+  type Call,
+  type Intent,
+  JOIN_MS,
+  Joiner,
+  ONLY_UNSEALED,
+  ownStatus,
+} from "./joining/joiner.ts";
 import { Pipeline } from "./joining/pipeline.ts";
 import type { Network } from "./network.ts";
 import { Nonces } from "./nonces.ts";
 import type { Part, Receipt } from "./receipts.ts";
 import { isRefused, misbehaved, nullIfAbsent, Refused } from "./refused.ts";
+import type { Granting } from "./trust/granting.ts";
 import { Sealer } from "./validators/sealing.ts";
 import { Seals } from "./validators/seals.ts";
 import { warnIfUnsafe } from "./versions.ts";
@@ -35,11 +43,6 @@ export interface Grant {
 }
 
 export interface Conduct {
-  /**
-   * Whether actions get a new nonce if a node calls theirs used; true unless told. Programs that
-   * share a key need that. But a lying node that is the only one has them executed several times.
-   */
-  changesNonces?: boolean;
   /** Whether orders and cancels that come while an envelope is under way share the next one. */
   join?: boolean;
   /** How long after that envelope the next one follows, unless it is full; 50 unless told. */
@@ -49,8 +52,6 @@ export interface Conduct {
 const LIFETIME_BLOCKS = 1_000; // an envelope is executed within so many, or never
 const HEIGHT_AGE_MS_MAX = 10_000; // an older height is asked for again
 const ATTEMPTS_MAX = 4; // envelopes that are signed for one `submit`
-const GRANT_DAYS = 30;
-const DAY_MS = 86_400_000;
 const [BAD_SEAL, EXPIRED, NONCE_USED, TOO_LONG] = ["E020", "E103", "E104", "E110"];
 
 export class Trader {
@@ -65,7 +66,6 @@ export class Trader {
   readonly #sealer = new Sealer();
   readonly #courier: Courier;
   readonly #nonces: Nonces;
-  #changesNonces = true;
   #joiner: Joiner | null = null;
 
   private constructor(api: Api, network: Network, account: string, secret: Uint8Array) {
@@ -76,7 +76,8 @@ export class Trader {
     this.#network = network;
     this.#seals = Seals.of(api, network);
     this.#courier = new Courier(api, network.idBytes);
-    this.#nonces = new Nonces(`${network.id.slice(2, 18)}.${hex(this.key).slice(2, 18)}`);
+    const name = `${network.id.slice(2, 18)}.${hex(this.key).slice(2, 18)}`;
+    this.#nonces = new Nonces(name, network.records);
   }
 
   /** `secret` is the trading key: 32 random bytes, as from `newSecret`. */
@@ -85,10 +86,9 @@ export class Trader {
     network: Network,
     account: string,
     secret: Uint8Array,
-    { changesNonces = true, join = false, joinMs = JOIN_MS }: Conduct = {},
+    { join = false, joinMs = JOIN_MS }: Conduct = {},
   ): Promise<Trader> {
     const trader = new Trader(api, network, account, secret);
-    trader.#changesNonces = changesNonces;
     if (join) trader.#join(joinMs);
     await trader.listed().catch(() => null); // learns the nonce; if not, the first order does
     await warnIfUnsafe(network.genesis.version, () => api.get("/v1/status")).catch(() => null);
@@ -97,7 +97,7 @@ export class Trader {
 
   #join(intervalMs: number): void {
     const sender = {
-      send: (call: Call) => this.#send(call),
+      send: (call: Call, intent: Intent) => this.#send(call, intent),
       needSeal: (actions: readonly Action[]) => needSeal(actions, this.#network),
     };
     this.#joiner = new Joiner(sender, intervalMs);
@@ -106,7 +106,9 @@ export class Trader {
 
   /** The key as the account has it; null if it has not. */
   async listed(): Promise<KeyView | null> {
-    const found = (await this.#view())?.keys.find(({ key }) => key === hex(this.key)) ?? null;
+    const path = `/v1/accounts/${this.account}`;
+    const view = await this.#api.get<AccountView>(path).catch(nullIfAbsent);
+    const found = view?.keys.find(({ key }) => key === hex(this.key)) ?? null;
     const counted = found?.next_nonce ?? 0;
     if (!Number.isSafeInteger(counted)) throw misbehaved(this.#api.node, "a nonce that is none");
     this.#nonces.learn(counted);
@@ -118,42 +120,28 @@ export class Trader {
     return key !== null && (key.scope & scope) === scope && key.expires_ms > status.time_ms;
   }
 
-  /** Have the owner's wallet sign for this key, and wait until the exchange has taken that. */
+  /**
+   * Have the owner's wallet sign for this key, and wait until the exchange has taken that.
+   * A revocation is done only when the account's proof shows it; otherwise it throws E446.
+   */
   async authorize(wallet: Eip1193, grant: Grant = {}): Promise<Receipt> {
-    const { scope = SCOPE.trade | SCOPE.chat, days = GRANT_DAYS } = grant;
-    const [view, status] = await Promise.all([this.#view(), this.#api.get<Status>("/v1/status")]);
-    if (!view) throw new Refused("E108", "the account has had no deposit", "make a deposit first");
-    // Before version 6 no key could ever be authorized or revoked after the highest sequence.
-    const last = `${view.authorization_sequence}`; // a large one comes as text
-    if (!/^(-1|\d+)$/.test(last) || BigInt(last) > BigInt(Date.now() + DAY_MS) * NS_PER_MS) {
-      throw misbehaved(this.#api.node, "a sequence of authorizations that is too high");
-    }
-    // Block time counts, but a node is not to lengthen the life of a key by naming a later one.
-    const nowMs = Math.min(status.time_ms, Date.now() + DAY_MS);
-    const permission = {
-      chainId: this.#network.chainId,
-      network: this.signer.network,
-      account: this.signer.account,
-      key: this.key,
-      scope,
-      expiresMs: nowMs + Math.round(days * DAY_MS),
-      sequence: BigInt(last) + 1n,
-    };
-    const params = [this.account, JSON.stringify(authorizeMessage(permission))];
-    const signature = await wallet.request({ method: "eth_signTypedData_v4", params });
-    const receipt = await this.#courier.deliver(authorization(permission, String(signature)));
-    const { state, code } = await this.outcome(receipt.envelope);
-    if (state !== "rejected") return receipt;
-    throw new Refused(code, "the authorization was refused at its turn", "sign it again");
+    return (await this.rights()).authorize(wallet, grant);
+  }
+
+  /** The key's rights, as proofs show them. A page loads that code only if it needs it. */
+  async rights(): Promise<Granting> {
+    const { Granting } = await import("./trust/granting.ts");
+    return new Granting(this.#api, this.#network, this.account, hex(this.key));
   }
 
   /**
    * Have `actions` taken in one envelope, at most once. `onSigned` hears its id before it is sent,
    * and that of each envelope that takes its place. `account` may name a subaccount of the owner.
    *
-   * A refused envelope is replaced by one with the same nonce, so that only one of them can ever be
-   * executed. The nonce changes only if it is used, and no node knows that it was by one of these.
-   * If what is thrown `isInDoubt`, ask for the `outcome` of its `envelope` before you submit again.
+   * All envelopes for a call have one nonce, so only one of them can ever be executed. If a node
+   * calls it used and none knows by which envelope, this throws E446; only cancels get a new one.
+   * No refusal proves that nothing was executed. If what is thrown `isInDoubt`, ask for the
+   * `outcome` of its `envelope` before you submit again.
    */
   async submit(
     actions: readonly Action[],
@@ -161,21 +149,24 @@ export class Trader {
     account = this.account,
   ): Promise<Receipt> {
     checkActions(actions, this.#network);
+    const { pins } = this.#network;
+    const open = pins.unconfirmed(actions.flatMap((action) => listedIn(action, this.#network)));
+    if (open.length > 0) await pins.requireTerms(open);
     const call = { account: account.toLowerCase(), actions, onSigned };
-    return this.#joiner ? this.#joiner.submit(call) : this.#send(call);
+    return this.#joiner ? this.#joiner.submit(call) : this.#send(call, {});
   }
 
-  async #send({ account, actions, onSigned }: Call): Promise<Receipt> {
+  async #send({ account, actions, onSigned }: Call, intent: Intent): Promise<Receipt> {
     const signer = { ...this.signer, account: addressBytes(account) };
     const signed: string[] = [];
-    let nonce = await this.#nonce(actions);
     let isOpen = false;
     for (;;) {
+      intent.nonce ??= await this.#nonce(actions);
       const [group, height] = await Promise.all([
         isOpen ? null : this.#seals.group(),
         this.#api.height(signed.length ? 0 : HEIGHT_AGE_MS_MAX),
       ]);
-      const fields = [signer, nonce, height + LIFETIME_BLOCKS, actions] as const;
+      const fields = [signer, intent.nonce, height + LIFETIME_BLOCKS, actions] as const;
       const wire = group ? sealEnvelope(...fields, group, this.#sealer) : signEnvelope(...fields);
       const id = this.#courier.idOf(wire);
       signed.push(id);
@@ -183,17 +174,19 @@ export class Trader {
       try {
         return await this.#courier.deliver(wire, signed.slice(0, -1));
       } catch (error) {
-        const curable = [BAD_SEAL, EXPIRED, NONCE_USED, TOO_LONG];
+        if (error instanceof Refused) error.envelope = id;
+        const isLast = signed.length >= ATTEMPTS_MAX;
+        if (isRefused(error, BAD_SEAL)) this.#seals.forget(group);
+        if (isRefused(error, BAD_SEAL, EXPIRED, TOO_LONG) && !isLast) continue;
         // An account that cannot pay for a seal still has to get out of its orders and positions.
-        if (!isOpen && !needSeal(actions, this.#network)) curable.push(...ONLY_UNSEALED);
-        if (!isRefused(error, ...curable) || signed.length >= ATTEMPTS_MAX) throw error;
-        if (error.code === BAD_SEAL) this.#seals.forget(group);
-        if (error.code !== NONCE_USED && !ONLY_UNSEALED.includes(error.code)) continue;
+        const mayOpen = !isOpen && !isLast && !needSeal(actions, this.#network);
+        if (!isRefused(error, NONCE_USED, ...(mayOpen ? ONLY_UNSEALED : []))) throw error;
         const taken = (await this.#courier.appeal(wire)) ?? (await this.#survivor(signed));
         if (taken && taken.envelope !== id) onSigned(taken.envelope);
         if (taken) return taken;
-        if (ONLY_UNSEALED.includes(error.code)) isOpen = true;
-        else nonce = await this.#nonceAfter(nonce, error, actions);
+        if (error.code !== NONCE_USED) isOpen = true;
+        else if ((await this.#mayChange(intent.nonce, actions)) && !isLast) delete intent.nonce;
+        else throw inDoubt("E446", "a node calls its nonce used, so it may be executed", id);
       }
     }
   }
@@ -217,20 +210,15 @@ export class Trader {
     return hasFence(actions) ? this.#nonces.takeFence() : this.#nonces.take();
   }
 
-  async #nonceAfter(used: number, refused: Refused, actions: readonly Action[]): Promise<number> {
-    await this.listed();
-    if (this.#nonces.isFenced(used) && !hasFence(actions)) throw refused;
+  /** Catch up with whoever has `used` a nonce. Whether these actions may have another one. */
+  async #mayChange(used: number, actions: readonly Action[]): Promise<boolean> {
+    await this.listed().catch(() => null);
     this.#nonces.changeLane();
-    if (!this.#changesNonces) throw refused;
-    return this.#nonce(actions);
+    return onlyCancel(actions) && (hasFence(actions) || !this.#nonces.isFenced(used));
   }
 
   async #survivor(ids: readonly string[]): Promise<Receipt | null> {
     const envelope = await this.#courier.survivor(ids);
     return envelope === null ? null : { envelope, signature: null };
-  }
-
-  #view(): Promise<AccountView | null> {
-    return this.#api.get<AccountView>(`/v1/accounts/${this.account}`).catch(nullIfAbsent);
   }
 }

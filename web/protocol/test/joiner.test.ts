@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Action, cancel, fence, place, together } from "../src/actions.ts";
-import { type Call, Joiner } from "../src/joining/joiner.ts";
+import { type Call, type Intent, Joiner } from "../src/joining/joiner.ts";
 import { Refused } from "../src/refused.ts";
 
 const ORDER = place({ market: 0, side: "buy", price: 1, size: 1 });
@@ -31,6 +31,23 @@ test("calls join within their account, and pass none that travels alone", async 
 test("a cancel goes on if the order beside it has no bond", async () => {
   const { submit } = joining(new Refused("E237", "", ""));
   await Promise.all([assert.rejects(submit(ORDER), { code: "E237" }), submit(cancel(0, 1))]);
+});
+
+test("an exit that goes on alone has the nonce of the envelope that was refused", async () => {
+  const nonces: number[] = [];
+  const needSeal = (actions: readonly Action[]) => actions.includes(ORDER);
+  const send = async ({ actions }: Call, intent: Intent) => {
+    intent.nonce ??= nonces.length;
+    nonces.push(intent.nonce);
+    if (needSeal(actions)) throw new Refused("E237", "", "");
+    return { envelope: "", signature: null };
+  };
+  const joiner = new Joiner({ send, needSeal }, 0);
+  const exit = place({ market: 3, side: "sell", price: 1, size: 1, reduceOnly: true });
+  await Promise.allSettled(
+    [ORDER, exit].map((one) => joiner.submit({ account: "a", actions: [one], onSigned: () => {} })),
+  );
+  assert.deepEqual(nonces, [0, 0]);
 });
 
 test("an error in doubt names the caller's part", async () => {

@@ -29,12 +29,17 @@ export function DepositForm() {
   const status = useLoaded(() => api.get<Status>("/v1/status"), [], { everyMs: REFRESH_MS }).value;
   const known = funds.value?.token === token ? funds.value : undefined;
   const faucet = directory.value?.faucet;
+  // Until the user has named the network, the vault is the node's word, and not to be copied.
   const facts = (
     <>
-      <dt>{t("account.vault")}</dt>
-      <dd>
-        <ChainLink hex={network.vault} />
-      </dd>
+      {network.pins.mayPayOn(network.chainId) && (
+        <>
+          <dt>{t("account.vault")}</dt>
+          <dd>
+            <ChainLink hex={network.vault} />
+          </dd>
+        </>
+      )}
       <ExpectedTime expectedMs={expected.value} />
     </>
   );

@@ -40,20 +40,19 @@ export const isEnding = computed(
   () => expiresMs.value !== null && expiresMs.value - lookedMs.value < RENEWAL_MS,
 );
 
-/** The page may know one node alone, whose word is not enough to sign an order a second time. */
-export function traderOf(account: string, secret: Uint8Array): Promise<Trader> {
-  return Trader.connect(api, network, account, secret, { changesNonces: false });
-}
-
 /** The holder of the account's key, which is made if there is none. */
 export async function keyHolder(account: string): Promise<Trader> {
   const secret = secretOf(account);
   const held = holder.peek();
   if (held && held.account === account) return held;
   if (!secret.peek()) secret.value = hex(newSecret());
-  const made = await traderOf(account, unhex(secret.peek()));
+  const made = await Trader.connect(api, network, account, unhex(secret.peek()));
   if (address.peek() === account && wallet.peek()) holder.value = made;
   return made;
+}
+
+export function hasKey(account: string): boolean {
+  return secretOf(account).peek() !== "";
 }
 
 export function forgetKey(account: string): void {
@@ -73,7 +72,7 @@ function secretOf(account: string) {
 function load(): void {
   const account = wallet.value && address.value;
   holder.value = null;
-  if (!account || !secretOf(account).peek()) return;
+  if (!account || !hasKey(account)) return;
   isLoading.value = true;
   keyHolder(account)
     .catch(notifyError)

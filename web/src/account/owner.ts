@@ -1,11 +1,11 @@
 // What only the owner's wallet can do: go to the vault's chain, and say what keys may do.
 
-import { ContractSignature, type Eip1193, newSecret, SCOPE, type Trader } from "@outcry/protocol";
+import { ContractSignature, type Eip1193, newSecret, SCOPE, Trader } from "@outcry/protocol";
 import { Chain, Vault } from "@outcry/protocol/vault";
-import { directory, network } from "../app/connection.ts";
+import { api, directory, network } from "../app/connection.ts";
 import { t } from "../app/texts.ts";
 import { leave, walletChain } from "./connecting.ts";
-import { forgetKey, KEY_DAYS, keyHolder, traderOf } from "./key.ts";
+import { forgetKey, hasKey, KEY_DAYS, keyHolder } from "./key.ts";
 import { address, contracts, wallet } from "./session.ts";
 
 const TEMPORARY_DAYS = 1 / 96; // a quarter of an hour
@@ -57,11 +57,14 @@ function noteContract(account: string): void {
   contracts.value = new Set([...contracts.peek(), account]);
 }
 
-/** One signature, with which this browser trades and chats. It also renews the key. */
+/** One signature, with which this browser trades and chats. It also renews the key, unless that
+ * was revoked: whoever has a copy would get its rights back. */
 export async function enableTrading(): Promise<void> {
   const owner = presentOwner();
   await enterChain(owner);
   if (await detectContract(owner)) return;
+  const rights = hasKey(owner.account) && (await (await keyHolder(owner.account)).rights());
+  if (rights && (await rights.isRevoked())) forgetKey(owner.account);
   // An isolated position needs transfers, which reach only the owner's own subaccounts.
   const scope = SCOPE.trade | SCOPE.transfer | SCOPE.chat;
   await grant(owner, await keyHolder(owner.account), scope, KEY_DAYS);
@@ -79,7 +82,7 @@ export async function temporaryTrader(
   scope: number,
   secret: Uint8Array,
 ): Promise<Trader> {
-  const runner = await traderOf(owner.account, secret);
+  const runner = await Trader.connect(api, network, owner.account, secret);
   await grant(owner, runner, scope, TEMPORARY_DAYS);
   return runner;
 }

@@ -2,7 +2,9 @@
 
 import { encode, hex, withdraw } from "@outcry/protocol";
 import { ChainFault, type Requested, type Vault } from "@outcry/protocol/vault";
+import { network } from "../app/connection.ts";
 import { t } from "../app/texts.ts";
+import { tokenOf } from "../app/tokens.ts";
 import { searchFrom } from "./searching.ts";
 import { advance, begin, forget, type Transfer, transfers, underWay } from "./transfers.ts";
 
@@ -16,6 +18,8 @@ export async function requestWithdrawal(
   vault: Vault,
   onBegun: (id: string) => void,
 ): Promise<void> {
+  await network.pins.requireNetwork(vault.chain.id);
+  await network.pins.requireTerms([tokenOf(what.token)]);
   const actions = hex(encode([withdraw(what.token, what.units, what.owner, fee)]));
   const request = { actions, from: Number(await vault.chain.blockNumber()) + 1 };
   const waiting = underWay

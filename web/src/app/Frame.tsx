@@ -4,11 +4,13 @@ import { AccountButton } from "../account/AccountButton.tsx";
 import { address, swapper, wallet } from "../account/session.ts";
 import { MoveDialogs } from "../available/MoveDialogs.tsx";
 import { ProofDialog } from "../trust/ProofButton.tsx";
+import { Confirmation, QuestionDialog } from "../trust/questions.tsx";
 import { SecondOpinion } from "../trust/SecondOpinion.tsx";
 import { Guarded } from "../ui/Guarded.tsx";
 import { lazy } from "../ui/lazy.tsx";
 import { useLoaded } from "../ui/loading.tsx";
 import { Written } from "../ui/Written.tsx";
+import { network } from "./connection.ts";
 import { DeviceButton } from "./DeviceButton.tsx";
 import { chosenTheme, theme } from "./display.ts";
 import { FaultWarning } from "./FaultWarning.tsx";
@@ -40,6 +42,7 @@ const VIEWS = {
 address.subscribe((shown) => shown && import("../proven/watching.ts").catch(notifyError));
 
 export function Frame() {
+  if (network.pins.isOtherNetwork) return <OtherNetwork />;
   const View = VIEWS[route.value];
   return (
     <>
@@ -52,6 +55,7 @@ export function Frame() {
       </div>
       <ProofDialog />
       <MoveDialogs />
+      <QuestionDialog />
       <main key={route.value} class={`page-${route.value === "proven" ? "trade" : route.value}`}>
         <Guarded>
           <View />
@@ -59,6 +63,16 @@ export function Frame() {
       </main>
       <Notices />
     </>
+  );
+}
+
+/** Nothing of a network is shown in place of the one that the user has named. */
+function OtherNetwork() {
+  return (
+    <main class="stack other-network">
+      <h1>{t("trust.network")}</h1>
+      <Confirmation question="id" onDone={() => location.reload()} />
+    </main>
   );
 }
 

@@ -17,7 +17,8 @@ import { explain, notify } from "./notices.ts";
 import { remembered } from "./remembered.ts";
 import { t } from "./texts.ts";
 
-/** From whoever serves the page: the nodes to ask, if not itself, and the network to expect. */
+/** From whoever serves the page: the nodes to ask, if not itself, and the network if the user has
+ * named it there. */
 interface Start {
   nodes: string[];
   network: string | null;

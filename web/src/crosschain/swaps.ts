@@ -126,6 +126,8 @@ export async function begin(offer: Offer): Promise<void> {
   const fail = (error: unknown) => failSigning(owner, error);
   await enterChain(owner); // wallets sign only for the chain that they are on
   if (await detectContract(owner)) throw new Error(t("crosschain.contract"));
+  await network.pins.requireNetwork(chainOf(offer)?.id ?? 0);
+  await network.pins.requireTerms([tokenOf(offer.token)]);
   if (lacksKey.peek()) await enableTrading();
   const terms = termsOf(offer, account);
   const share = await KeyShare.derive(provider, network.idBytes, terms).catch(fail);

@@ -10,7 +10,10 @@ export function caipId({ id }: ChainSettings): string {
 }
 
 /** The chain of a swap, if both it and the asset are listed. */
-export function chainOf({ chain, asset }: Terms): ChainSettings | undefined {
+export function chainOf({
+  chain,
+  asset,
+}: Pick<Terms, "chain" | "asset">): ChainSettings | undefined {
   const found = otherChains.find((one) => caipId(one) === chain);
   const isListed = found?.assets.some((one) => one.address.toLowerCase() === asset.toLowerCase());
   return isListed ? found : undefined;

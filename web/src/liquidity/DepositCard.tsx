@@ -5,7 +5,8 @@ import { costOf, type Deposit, impactPpm, type Pair, tokensIn } from "@outcry/pr
 import { useMemo } from "preact/hooks";
 import { Problem } from "../account/attempt.tsx";
 import { Available } from "../available/Available.tsx";
-import { money } from "../orders/wording.ts";
+import { priceText } from "../market/figures.ts";
+import { money, moneyNeeded } from "../orders/wording.ts";
 import { Choice } from "../ui/Choice.tsx";
 import { Field } from "../ui/Field.tsx";
 import { percent } from "../ui/format.ts";
@@ -164,13 +165,20 @@ function factsOf({ pool, plan: { range, deposit, funds }, draft, moved }: Props)
   const facts = range ? [{ name: t("liquidity.rounded"), value: rangeText(market, range) }] : [];
   if (!deposit || !funds) return facts;
   if (deposit.swap) {
-    const { leg } = deposit.swap;
+    const { leg, conversion } = deposit.swap;
+    const bound = conversion.isExactOutput
+      ? { name: t("swap.most"), value: moneyNeeded(BigInt(conversion.give), leg.from) }
+      : { name: t("swap.least"), value: money(conversion.get, leg.to) };
     const value = `${money(leg.given, leg.from)} → ${money(leg.got, leg.to)}`;
     facts.push(
       { name: t("liquidity.swap"), value },
       { name: t("swap.impact"), value: percent(impactPpm([leg])) },
+      bound,
     );
   }
+  const { lowest, highest } = deposit.provision;
+  const [from, to] = [priceText(market.grid, lowest), priceText(market.grid, highest)];
+  facts.push({ name: t("liquidity.accepted"), value: t("liquidity.accepted.range", { from, to }) });
   const name = t(draft.increased ? "liquidity.increase.sum" : "liquidity.holds");
   facts.push({ name, value: pairText(market, deposit.cost) });
   if (deposit.swap || moved) {

@@ -74,7 +74,10 @@ function exitsOf(market: Market, ticket: Ticket, name: string): Action[] {
   }
   if (ticket.stopLoss) {
     const other = ticket.takeProfit ? profit.clientId : "";
-    exits.push(stop({ ...back, clientId: `${name}-stop` }, { trigger: ticket.stopLoss, other }));
+    const limit = { price: ticket.stopLossLimit ?? 0, lifetime: "ioc" } as const;
+    exits.push(
+      stop({ ...back, ...limit, clientId: `${name}-stop` }, { trigger: ticket.stopLoss, other }),
+    );
   }
   return exits;
 }

@@ -16,6 +16,8 @@ import {
 
 /** An order at the market trades at most so far beyond the last offer that it needs now. */
 const SLIPPAGE_PERCENT = 1;
+/** From a stop's trigger to its limit; a wider gap leaves it unfilled. */
+export const STOP_ROOM_PERCENT = 10;
 // The mark moves until an order has its turn, and while it rests. So the margin gets more than the
 // order needs now: these parts of that need, and of the order's value.
 const SPARE_PARTS = { margin: 20n, value: 1_000n };
@@ -36,11 +38,13 @@ export interface Setting {
   backing: bigint;
   /** Null in a spot market. */
   stake: Stake | null;
+  /** Whether no band of the exchange keeps a stop at the market near its trigger. */
+  needsStopLimit?: boolean;
 }
 
 export interface Intent {
   side: Side;
-  /** 0 only if it has a trigger, and then trades at any price. */
+  /** 0 only if it has a trigger, and then trades within the exchange's band. */
   price: number;
   size: number;
   lifetime: Lifetime;
@@ -80,6 +84,12 @@ export function marketLimit(offers: readonly Level[], side: Side, size: number):
   const { last } = sweep(offers, side, size);
   const room = Math.ceil((last * SLIPPAGE_PERCENT) / 100);
   return last && (side === "buy" ? last + room : Math.max(1, last - room));
+}
+
+/** The limit of a stop at the market; 0 if a band limits it, which follows the price across a gap. */
+export function stopLimit(trigger: number, side: Side, { needsStopLimit }: Setting): number {
+  const room = Math.floor((trigger * STOP_ROOM_PERCENT) / 100);
+  return needsStopLimit ? Math.min(STEPS_MAX, trigger + (side === "buy" ? room : -room)) : 0;
 }
 
 export function costsOf(intent: Intent, setting: Setting): Costs {

@@ -15,7 +15,7 @@ import { governedNetwork } from "../app/parameters.ts";
 import { oneOf, remembered } from "../app/remembered.ts";
 import { market } from "../app/route.ts";
 import { last, levels, perpetual } from "../market/quotes.ts";
-import type { Setting } from "./costs.ts";
+import { type Setting, STOP_ROOM_PERCENT } from "./costs.ts";
 import { draft } from "./draft.ts";
 import { orders, tier } from "./following.ts";
 import { freeUnits, idleUnits, spendableUnits, usesWholeBalance } from "./margin/backing.ts";
@@ -76,8 +76,15 @@ export const setting = computed((): Setting => {
     free: address.value ? { base, quote } : null,
     backing: isCross.value && usesWholeBalance.value ? idleUnits(shown.quote.id) : 0n,
     stake: stake.value,
+    needsStopLimit: !hasNarrowBand(shown),
   };
 });
+
+/** The band of a later spot market is a node's word. */
+function hasNarrowBand({ kind, view, isFounding }: Market): boolean {
+  if (kind !== "spot") return true;
+  return isFounding && view.band_ppm > 0 && view.band_ppm <= STOP_ROOM_PERCENT * 10_000;
+}
 
 export const judgement = computed((): Judgement => {
   const can = { isIsolated: isIsolated.value, hasExits: hasExits.value };

@@ -101,6 +101,15 @@ test("an option that the order cannot have is a conflict, and is not dropped", (
   assert.equal(conflict({ takeProfit: "1", reduceOnly: true }), "excludedExits");
 });
 
+test("where no band limits a stop at the market, its limit is a tenth beyond its trigger", () => {
+  const unbanded = { ...SPOT, needsStopLimit: true };
+  const stop = { type: "market", size: "1", trigger: "0.9" } as const;
+  assert.equal(judged({ ...stop, side: "sell" }, unbanded).ticket?.price, 8_100);
+  assert.equal(judged({ ...stop, trigger: "2" }, unbanded).ticket?.price, 22_000);
+  const bracket = { price: "1", size: "1", stopLoss: "0.5" };
+  assert.equal(judged(bracket, unbanded).ticket?.stopLossLimit, 4_500);
+});
+
 test("a trigger waits in the direction in which it lies, and a stop's sale is reduce-only", () => {
   const selling = (trigger: string) =>
     judged({ side: "sell", type: "market", size: "30", trigger });

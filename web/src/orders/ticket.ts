@@ -15,10 +15,11 @@ import {
   marketLimit,
   mostLots,
   type Setting,
+  stopLimit,
   sweep,
 } from "./costs.ts";
 import { closable, highest } from "./margin/leverage.ts";
-import type { Kind } from "./order.ts";
+import { type Kind, opposite } from "./order.ts";
 
 export interface Draft {
   side: Side;
@@ -68,6 +69,8 @@ export interface Ticket extends Intent {
   /** 0 for none. */
   takeProfit: number;
   stopLoss: number;
+  /** The worst price of the stop-loss; none if a band limits it. */
+  stopLossLimit?: number;
   costs: Costs;
 }
 
@@ -122,6 +125,7 @@ export function judge(draft: Draft, setting: Setting): Judgement {
   const ticket: Ticket = {
     ...intent,
     ...{ takeProfit, stopLoss, costs: costsOf(intent, setting) },
+    stopLossLimit: stopLimit(stopLoss, opposite(intent.side), setting),
     kind: trigger ? "stop" : draft.type === "market" ? "market" : plain,
     when: trigger > (draft.typedAt || reference || 0) ? "rises" : "falls",
   };
@@ -197,8 +201,9 @@ function worth(lots: number, draft: Draft, { grid, offers }: Setting): bigint {
 function intentOf(draft: Draft, numbers: Record<NumberName, number>, setting: Setting): Intent {
   const { side, lifetime } = draft;
   const { size, trigger } = numbers;
-  const isAtOnce = draft.type === "market" && !trigger;
-  const price = isAtOnce ? marketLimit(setting.offers, side, size) : numbers.price;
+  const atMarket = () =>
+    trigger ? stopLimit(trigger, side, setting) : marketLimit(setting.offers, side, size);
+  const price = draft.type === "market" ? atMarket() : numbers.price;
   // Fees come out of a purchase, so a stop for all of it would otherwise be refused in the end.
   const reduceOnly = draft.reduceOnly || (!setting.stake && side === "sell" && trigger > 0);
   return { side, price, size, lifetime, reduceOnly, trigger };
@@ -206,7 +211,8 @@ function intentOf(draft: Draft, numbers: Record<NumberName, number>, setting: Se
 
 /** A purchase at the market gives up as much of its room for slippage as it cannot pay for. */
 function afforded(intent: Intent, draft: Draft, { grid, offers, free, stake }: Setting): Intent {
-  if (stake || !free || draft.type !== "market" || intent.side !== "buy") return intent;
+  const isAtOnce = draft.type === "market" && !intent.trigger;
+  if (stake || !free || !isAtOnce || intent.side !== "buy") return intent;
   const most = Number(free.quote / grid.notional(1, intent.size));
   const needed = sweep(offers, "buy", intent.size).last;
   return { ...intent, price: Math.min(intent.price, Math.max(needed, most)) };

@@ -34,6 +34,7 @@ function once<T>(name: string, work: () => Promise<T>): Promise<T> {
 
 /** The contract that the validators have signed. Throws unless it numbers these tokens so. */
 export async function contractOf({ account, vault }: Owner, ...tokens: StateToken[]) {
+  await network.pins.requireNetwork(vault.chain.id);
   const location = await once("location", () => signedLocation(api, network));
   const contract = new StateContract(vault.chain, location, account);
   for (const token of tokens) {

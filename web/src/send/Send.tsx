@@ -6,9 +6,18 @@ import { type Attempt, Problem, useAttempt } from "../account/attempt.tsx";
 import { Successor } from "../account/Successor.tsx";
 import { closeDialog } from "../account/session.ts";
 import { explain } from "../app/notices.ts";
+import { tokenOf } from "../app/tokens.ts";
 import { explorerLink } from "../network/links.tsx";
+import { money } from "../orders/wording.ts";
 import { useLoaded } from "../ui/loading.tsx";
-import { deliver, dismissPayment, outcomeOf, type Payment, storedPayment } from "./payment.ts";
+import {
+  deliver,
+  dismissPayment,
+  type Outcome,
+  outcomeOf,
+  type Payment,
+  storedPayment,
+} from "./payment.ts";
 import { SendForm } from "./SendForm.tsx";
 import { Summary } from "./Summary.tsx";
 import { t } from "./texts.ts";
@@ -20,6 +29,7 @@ const TONES = {
   paid: "up",
   refused: "down",
   expired: "warning",
+  unknown: "warning",
 };
 
 interface Props {
@@ -50,9 +60,14 @@ function Steps({ account, onDismissed }: { account: string; onDismissed: () => v
 
 function Sent(props: Props) {
   const { account, payment, sending, onDismiss } = props;
-  const { value, error } = useLoaded(() => outcomeOf(payment), [], {
-    everyMs: LOOK_MS,
-  });
+  // Each proof makes a resting network sign a state, so none is asked for after the last word.
+  const ended = useRef<Outcome>(undefined);
+  const look = async () => {
+    const outcome = ended.current ?? (await outcomeOf(account, payment));
+    if (outcome.state !== "unconfirmed" && outcome.state !== "unknown") ended.current = outcome;
+    return outcome;
+  };
+  const { value, error } = useLoaded(look, [], { everyMs: LOOK_MS });
   const isWaiting = sending.isBusy || !(value || error);
   const state = isWaiting ? "sending" : (value?.state ?? "unconfirmed");
   // If the dialog is closed after it has shown the success, it opens with the form again.
@@ -70,6 +85,9 @@ function Sent(props: Props) {
         {t(`send.state.${state}`)}
       </p>
       {value?.refusal && <Problem text={explain(value.refusal)} />}
+      {value?.free !== undefined && (state === "refused" || state === "unknown") && (
+        <p>{t("send.proven", { sum: money(value.free, tokenOf(payment.token)) })}</p>
+      )}
       {state === "unconfirmed" && <Unconfirmed {...props} />}
       {state === "paid" && (
         <a href={explorerLink("envelope", payment.envelope)} onClick={finish}>

@@ -1,6 +1,7 @@
 // The recipient, the token and the amount of a payment, and their review.
 
-import { type AccountView, nullIfAbsent, parseUnits } from "@outcry/protocol";
+import { parseUnits } from "@outcry/protocol";
+import { provenAccount } from "@outcry/protocol/accounts";
 import { useSignal } from "@preact/signals";
 import { type Attempt, Problem, useAttempt } from "../account/attempt.tsx";
 import { AmountField, mistakeIn, presentToken } from "../account/MoneyForm.tsx";
@@ -10,7 +11,6 @@ import { Successor } from "../account/Successor.tsx";
 import { address, chosenToken } from "../account/session.ts";
 import { api, network } from "../app/connection.ts";
 import { tokenOf } from "../app/tokens.ts";
-import { NAME } from "../chat/people.ts";
 import { drawnUnits, spendableUnits } from "../orders/margin/backing.ts";
 import { crossMargin } from "../orders/margin/margins.ts";
 import { NearerLiquidation } from "../orders/margin/removal.tsx";
@@ -80,16 +80,30 @@ function Review({
   const [token, units] = [tokenOf(terms.token), BigInt(terms.units)];
   const drawn = drawnUnits(token.id, units);
   const isShort = !isBusy && units > spendableUnits(token.id);
+  const before = terms.name && network.pins.paidAs(terms.name);
+  const hasMoved = Boolean(before) && before !== terms.to;
+  const isMeant = useSignal(false);
+  const isHeld = isBusy || isShort || (hasMoved && !isMeant.value);
   const confirm = () => run(() => makePayment(presentOwner(), terms));
   return (
     <Successor>
       <Summary terms={terms} />
       {drawn > 0n && <p>{t("send.drawn", { sum: money(drawn, token) })}</p>}
       {crossMargin.value && <NearerLiquidation margin={crossMargin.value} units={drawn} />}
+      {hasMoved && (
+        <label class="check warning">
+          <input
+            type="checkbox"
+            checked={isMeant.value}
+            onChange={() => (isMeant.value = !isMeant.value)}
+          />
+          {t("send.moved", { name: terms.name, before })}
+        </label>
+      )}
       <p class="warning">{t("send.final")}</p>
       <p class="muted">{t("send.signature")}</p>
       <Problem text={isShort ? t("send.short") : problem} />
-      <button type="button" class="primary" disabled={isBusy || isShort} onClick={confirm}>
+      <button type="button" class="primary" disabled={isHeld} onClick={confirm}>
         {t(isBusy ? "account.inWallet" : "send.confirm")}
       </button>
       <button type="button" disabled={isBusy} onClick={onBack}>
@@ -103,7 +117,7 @@ function Review({
 async function recipient(typed: string): Promise<Pick<Terms, "to" | "name">> {
   const to = (await accountNamed(typed.trim())).toLowerCase();
   if (to === address.peek()) throw new Error(t("send.self"));
-  const found = await api.get<AccountView>(`/v1/accounts/${to}`).catch(nullIfAbsent);
+  const found = await provenAccount(api, network, to);
   if (!found) throw new Error(t("send.noAccount"));
-  return { to, name: NAME.test(found.name) ? found.name : "" };
+  return { to, name: found.name };
 }

@@ -3,16 +3,16 @@
 
 import {
   Courier,
+  decode,
   type EnvelopeView,
   hex,
-  nullIfAbsent,
   pay,
   Refused,
-  type Status,
   signEnvelope,
   type Trader,
   unhex,
 } from "@outcry/protocol";
+import { provenAccount } from "@outcry/protocol/accounts";
 import { signal } from "@preact/signals";
 import type { Owner } from "../account/owner.ts";
 import { address } from "../account/session.ts";
@@ -21,11 +21,13 @@ import { remembered } from "../app/remembered.ts";
 import { tokenOf } from "../app/tokens.ts";
 import { drawing } from "../orders/margin/backing.ts";
 import { carryOutAll, inTurn } from "../orders/sending.ts";
-import { withPayer } from "../shop/payer.ts";
+import { hasEnded, withPayer } from "../shop/payer.ts";
 import { t } from "./texts.ts";
 
 const LIFETIME_BLOCKS = 1_000; // it is executed within so many, or never
 const EXECUTED = ["executed", "committed", "final"];
+
+type EnvelopeRecord = [1, network: Uint8Array, account: Uint8Array, key: Uint8Array, nonce: number];
 
 export interface Terms {
   token: number;
@@ -46,8 +48,10 @@ export interface Payment extends Terms {
 }
 
 export interface Outcome {
-  state: "unconfirmed" | "paid" | "refused" | "expired";
+  state: "unconfirmed" | "paid" | "refused" | "expired" | "unknown";
   refusal?: Refused;
+  /** The free units of its token, if a proof shows them. */
+  free?: bigint;
 }
 
 const courier = new Courier(api, network.idBytes);
@@ -66,8 +70,9 @@ export function dismissPayment(account: string, { envelope }: Payment): void {
 }
 
 /** Have the wallet authorize a key, then sign, store and send the payment. */
-export function makePayment(owner: Owner, terms: Terms): Promise<void> {
-  return withPayer(owner, (payer) => inTurn(() => drawAndPay(payer, terms)));
+export async function makePayment(owner: Owner, terms: Terms): Promise<void> {
+  await network.pins.requireTerms([tokenOf(terms.token)]);
+  await withPayer(owner, (payer) => inTurn(() => drawAndPay(payer, terms)));
 }
 
 /** Send the bytes, and wait for their turn. Throws a refusal, which may be in doubt. */
@@ -77,16 +82,23 @@ export async function deliver({ wire, envelope }: Payment): Promise<void> {
   if (refusal) throw refusal;
 }
 
-/** Only a block or its expiry ends a payment: a node that refuses it could still pass it on. */
-export async function outcomeOf({ envelope, lastValid, expiresMs }: Payment): Promise<Outcome> {
-  const { height, time_ms } = await api.get<Status>("/v1/status");
-  const view = await api.get<EnvelopeView>(`/v1/envelopes/${envelope}`).catch(nullIfAbsent);
-  if (view?.height) {
-    const refusal = refusalIn(view);
-    if (refusal) return { state: "refused", refusal };
-    return { state: EXECUTED.includes(view.state) ? "paid" : "unconfirmed" };
-  }
-  return { state: height > lastValid || time_ms > expiresMs ? "expired" : "unconfirmed" };
+/**
+ * Only the account's proof ends a payment: a node that refuses it could still pass it on, and one
+ * that calls it executed or expired could lie. Whether it was refused at its turn has no proof.
+ */
+export async function outcomeOf(account: string, payment: Payment): Promise<Outcome> {
+  const proven = await provenAccount(api, network, account).catch(() => null);
+  const view = await api.get<EnvelopeView>(`/v1/envelopes/${payment.envelope}`).catch(() => null);
+  const [, , , signer, nonce] = decode(unhex(payment.wire)) as EnvelopeRecord;
+  const key = proven?.keys.find((one) => one.key === hex(signer));
+  const free = proven ? (proven.free[payment.token] ?? 0n) : undefined;
+  if (key?.hasUsed(nonce)) {
+    const refusal = view?.height ? refusalIn(view) : undefined;
+    if (refusal) return { state: "refused", refusal, free };
+    if (!view) return { state: "unknown", free };
+    if (EXECUTED.includes(view.state)) return { state: "paid" };
+  } else if (key && proven && proven.height > payment.lastValid) return { state: "expired" };
+  return { state: hasEnded(payment.expiresMs) ? "unknown" : "unconfirmed", free };
 }
 
 /** What was drawn from the cross margin goes back, unless the payment may still need it. */
@@ -98,6 +110,7 @@ async function drawAndPay(payer: Trader, terms: Terms): Promise<void> {
     if (storedPayment(payer.account)) throw new Error(t("send.elsewhere"));
     store(payer.account, payment);
     if (storedPayment(payer.account)?.wire !== payment.wire) throw new Error(t("send.notStored"));
+    if (terms.name) network.pins.notePaid(terms.name, terms.to);
     await deliver(payment).catch((error) => {
       if (!(error instanceof Refused && error.isInDoubt)) throw error;
       doubt = error;
@@ -107,13 +120,13 @@ async function drawAndPay(payer: Trader, terms: Terms): Promise<void> {
 }
 
 async function sign(payer: Trader, terms: Terms): Promise<Payment> {
-  const [key, height] = await Promise.all([payer.listed(), api.height(0)]);
+  const key = await (await payer.rights()).proven();
   if (!key) throw new Error(t("send.noKey"));
-  const lastValid = height + LIFETIME_BLOCKS;
+  const lastValid = key.height + LIFETIME_BLOCKS;
   const action = pay(terms.token, BigInt(terms.units), terms.to);
-  const wire = signEnvelope(payer.signer, key.next_nonce, lastValid, [action]);
+  const wire = signEnvelope(payer.signer, key.nextNonce, lastValid, [action]);
   const envelope = courier.idOf(wire);
-  return { ...terms, envelope, wire: hex(wire), lastValid, expiresMs: key.expires_ms };
+  return { ...terms, envelope, wire: hex(wire), lastValid, expiresMs: key.expiresMs };
 }
 
 function refusalIn({ code, rejections, message, next }: EnvelopeView): Refused | undefined {

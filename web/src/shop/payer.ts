@@ -4,6 +4,8 @@ import { type Action, newSecret, Refused, SCOPE, type Trader } from "@outcry/pro
 import { type Owner, temporaryTrader } from "../account/owner.ts";
 import { wallet } from "../account/session.ts";
 
+const LAG_MS_MAX = 60_000; // of block time behind this machine's clock
+
 /** By account. An account has 32 keys at most, so a tab has the same one authorized again. */
 const idleSecrets = new Map<string, Uint8Array>();
 
@@ -23,6 +25,11 @@ export async function withTemporaryKey(
   idleSecrets.delete(owner.account);
   await work(await temporaryTrader(owner, scope, secret));
   idleSecrets.set(owner.account, secret);
+}
+
+/** Whether a key has expired. A node's clock could say so too early, and have you pay again. */
+export function hasEnded(expiresMs: number): boolean {
+  return Date.now() > expiresMs + LAG_MS_MAX;
 }
 
 /** Have actions executed with the key. Throws the first refusal. */

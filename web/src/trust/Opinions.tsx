@@ -2,12 +2,12 @@
 
 import { addedNodes, api, network } from "../app/connection.ts";
 import { NewNode } from "../app/Nodes.tsx";
-import { t } from "../app/texts.ts";
 import { clock } from "../ui/format.ts";
 import { Written } from "../ui/Written.tsx";
 import { Command } from "./Command.tsx";
 import { agreeing, type Comparison, comparisons } from "./comparisons.ts";
 import { commandLine } from "./shell.ts";
+import { t } from "./texts.ts";
 
 export function Opinions() {
   const found = comparisons.value ?? [];

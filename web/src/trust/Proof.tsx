@@ -4,7 +4,6 @@ import { checkedReceipt, type SignedReceipt } from "@outcry/protocol";
 import { type PlaceProof, powerOf, provePlace } from "@outcry/protocol/proof";
 import { useEffect, useState } from "preact/hooks";
 import { api, network } from "../app/connection.ts";
-import { t } from "../app/texts.ts";
 import { download } from "../ui/download.ts";
 import { clock, shortened } from "../ui/format.ts";
 import { Loaded, useLoaded } from "../ui/loading.tsx";
@@ -13,6 +12,7 @@ import { agreeing } from "./comparisons.ts";
 import type { Proven } from "./ProofButton.tsx";
 import { firstOf, Race, reportOf } from "./Race.tsx";
 import { commandLine } from "./shell.ts";
+import { t } from "./texts.ts";
 
 const AGAIN_MS = 1_500; // while the next blocks may still add votes and reports
 const AGAIN_TIMES_MAX = 8;

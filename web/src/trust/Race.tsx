@@ -1,8 +1,8 @@
 // The picture of a proof: when each validator reported the order and its neighbours, and the block.
 
 import type { PlaceProof, Report, Witness } from "@outcry/protocol/proof";
-import { t } from "../app/texts.ts";
 import { tamed } from "../ui/Written.tsx";
+import { t } from "./texts.ts";
 
 // Heights are in pixels and widths in percent, so that text keeps its size on a phone.
 const LANE_PX = 30;

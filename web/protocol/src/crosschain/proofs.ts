@@ -1,10 +1,10 @@
 // Checks what a node says of a swap: a lock or its absence in a signed state, and a solver's refusal.
 
-import { sha256 } from "@noble/hashes/sha2.js";
-import { concat, decode, hex, unhex } from "../codec.ts";
+import { decode, hex, unhex } from "../codec.ts";
 import { digest } from "../hashing.ts";
 import { unpack } from "../loans/entries.ts";
 import { checkSigned } from "../signed.ts";
+import { rootAbove } from "../trust/accounts.ts";
 import type { ValidatorSet } from "../validators/set.ts";
 import type { LockProofView } from "../views.ts";
 import { type Lock, readLock } from "./locks.ts";
@@ -15,7 +15,6 @@ const TREES = {
   lock: { tag: "outcry/crosschain/leaf/1", rootAt: 1 },
   gap: { tag: "outcry/crosschain/gap/1", rootAt: 4 },
 } as const;
-const ARITY = 16;
 const utf8 = new TextEncoder();
 
 /** A lock at `clockMs` of the locks' clock, and block time `timeMs`. */
@@ -68,20 +67,9 @@ function checkRecord(
   const counter = found as [string?, Uint8Array?, bigint?, bigint?, Uint8Array?];
   const root = counter[TREES[kind].rootAt];
   const leaf = digest(TREES[kind].tag, network, unhex(record));
-  if (!root || hex(merkleRoot(leaf, Number(index), path)) !== hex(root)) {
+  if (!root || rootAbove(leaf, Number(index), path) !== hex(root)) {
     throw new Error(`the ${kind} is not in the signed state`);
   }
   const [, , clockMs, timeMs] = counter;
   return { clockMs: Number(clockMs), timeMs: Number(timeMs) };
-}
-
-/** The root above a leaf, as in `primitives.merkle`. */
-function merkleRoot(leaf: Uint8Array, index: number, path: readonly string[][]): Uint8Array {
-  let node = leaf;
-  for (const [level, siblings] of path.entries()) {
-    const row = siblings.map(unhex).toSpliced(Math.floor(index / ARITY ** level) % ARITY, 0, node);
-    if (row.some(({ length }) => length !== leaf.length)) throw new Error("the path is malformed");
-    node = sha256(concat([Uint8Array.of(level), ...row]));
-  }
-  return sha256(concat([utf8.encode("outcry/merkle/1"), Uint8Array.of(path.length), node]));
 }

@@ -2,7 +2,7 @@
 // `client.envelopes.joining`. One envelope is under way at a time, so no retry is overtaken.
 
 import type { Action } from "../actions.ts";
-import { ACTIONS_MAX, hasFence } from "../checks.ts";
+import { ACTIONS_MAX, CANCELS, hasFence, onlyCancel } from "../checks.ts";
 import { encode } from "../codec.ts";
 import type { Part, Receipt } from "../receipts.ts";
 import { isRefused, Refused } from "../refused.ts";
@@ -16,7 +16,6 @@ const WAIT_MS_MAX = 10_000; // a call that has waited longer for its envelope is
 const JOINED_BYTES_MAX = 4_000; // of actions; a seal holds little more
 /** Refusals after which an exit can still be sent open: no bond, and no allowance of work. */
 export const ONLY_UNSEALED = ["E237", "E117", "E118"];
-const CANCELS: unknown[] = [KIND.cancel, KIND.cancelClient, KIND.cancelAll, KIND.cancelAfter];
 const JOINABLE: readonly unknown[] = [
   ...[KIND.place, KIND.reduce, KIND.placeUntil, KIND.iceberg, KIND.replace],
   ...CANCELS,
@@ -36,8 +35,13 @@ interface Waiting extends Call {
   reject(error: unknown): void;
 }
 
+/** What all envelopes for the same calls share, so that at most one of them is executed. */
+export interface Intent {
+  nonce?: number;
+}
+
 export interface Sender {
-  send(call: Call): Promise<Receipt>;
+  send(call: Call, intent: Intent): Promise<Receipt>;
   needSeal(actions: readonly Action[]): boolean;
 }
 
@@ -64,7 +68,7 @@ export class Joiner {
       const bytes = encode(actions).length;
       const isJoinable = actions.every(([kind]) => JOINABLE.includes(kind));
       if (hasFence(actions)) this.#drop((other) => other.isJoinable, "a fence has overtaken it");
-      const callsMax = WAITING_CALLS_MAX * (isCancel(call) ? 2 : 1);
+      const callsMax = WAITING_CALLS_MAX * (onlyCancel(actions) ? 2 : 1);
       if (this.#waiting.size >= callsMax) throw notSent("too many calls wait already");
       const sinceMs = performance.now();
       this.#waiting.add({ ...call, actions, bytes, isJoinable, sinceMs, resolve, reject });
@@ -119,20 +123,20 @@ export class Joiner {
     return calls;
   }
 
-  async #send(calls: Waiting[]): Promise<void> {
+  async #send(calls: Waiting[], intent: Intent = {}): Promise<void> {
     const { account } = calls[0] as Waiting;
     const actions = calls.flatMap((call) => call.actions);
     const onSigned = (id: string) => {
       for (const call of calls) call.onSigned(id);
     };
     try {
-      const receipt = await this.#sender.send({ account, actions, onSigned });
+      const receipt = await this.#sender.send({ account, actions, onSigned }, intent);
       for (const [call, part] of partsOf(calls)) call.resolve({ ...receipt, part });
     } catch (error) {
       if (isRefused(error, ...ONLY_UNSEALED) && !error.isInDoubt) {
         // Calls that need no seal are settled before the others are rejected.
         const exits = calls.filter((call) => !this.#sender.needSeal(call.actions));
-        if (exits.length && exits.length < calls.length) await this.#send(exits);
+        if (exits.length && exits.length < calls.length) await this.#send(exits, intent);
       }
       for (const [call, part] of partsOf(calls)) call.reject(ownError(error, part));
     }
@@ -140,7 +144,7 @@ export class Joiner {
 
   #drop(isDropped: (call: Waiting) => boolean, reason: string): void {
     for (const call of [...this.#waiting].filter(isDropped)) {
-      if (isCancel(call)) continue;
+      if (onlyCancel(call.actions)) continue;
       this.#waiting.delete(call);
       call.reject(notSent(reason));
     }
@@ -153,11 +157,6 @@ export function ownStatus(whole: EnvelopeView, { first, count }: Part): Envelope
   const rejections = own.map(([at, code]): [number, string] => [at - first, code]);
   const isExplained = whole.code || own[0] === whole.rejections[0]; // only the first one is
   return isExplained ? { ...whole, rejections } : { ...whole, rejections, message: "", next: "" };
-}
-
-/** Whether a call only cancels: then it is better late than never. */
-function isCancel({ actions }: Call): boolean {
-  return actions.every(([kind]) => kind === KIND.fence || CANCELS.includes(kind));
 }
 
 function* partsOf(calls: Waiting[]): Generator<[Waiting, Part]> {

@@ -15,6 +15,7 @@ export const VAULT = {
     "function claim(uint256, uint256, address, uint256, uint256, uint256, bytes32[])",
   ),
   isClaimed: AbiFunction.from("function is_claimed(uint256, uint256) returns (bool)"),
+  lastRollup: AbiFunction.from("function last_rollup() returns (uint256, uint256, bytes32)"),
   stopped: AbiFunction.from("function stopped() returns (bool)"),
   token: AbiFunction.from("function token(uint256) returns (address, uint256)"),
   window: AbiFunction.from("function window_s() returns (uint256)"),

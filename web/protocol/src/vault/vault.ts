@@ -3,7 +3,10 @@
 import * as AbiEvent from "ox/AbiEvent";
 import * as AbiFunction from "ox/AbiFunction";
 import { type Hex, padLeft } from "ox/Hex";
-import type { ClaimView, Network, Token } from "../index.ts";
+import { hex, unhex } from "../codec.ts";
+import { digest } from "../hashing.ts";
+import type { Api, ClaimView, Network, RootPartsView, Token } from "../index.ts";
+import { Refused } from "../refused.ts";
 import { allowance, approve } from "./approval.ts";
 import { type Chain, ChainFault, type Log } from "./chain.ts";
 import { ENTRY, TOKEN, VAULT, view } from "./contracts.ts";
@@ -76,6 +79,25 @@ export class Vault {
     return 1_000 * Number(await view(this.chain, this.#address, VAULT.window));
   }
 
+  /**
+   * Pin the network by a vault that the trader has named. A thief's genesis could name that vault
+   * too, but the vault's state root is a hash over the true network's id. Throws E577.
+   */
+  async nameNetwork(api: Api, vault: string): Promise<void> {
+    const { id, idBytes, pins } = this.#network;
+    const refuse = (message: string) =>
+      new Refused("E577", message, "enter the network's id, or use another node");
+    if (vault.toLowerCase() !== this.#address) throw refuse("your node names another vault");
+    const [number, , root] = await view(this.chain, this.#address, VAULT.lastRollup);
+    if (!number) throw refuse("this vault has no rollup block yet that shows its network");
+    const told = await api.get<RootPartsView>(`/v1/rollups/${number}/root-parts`);
+    const parts = [told.accounts_root, told.history, told.counters].map(unhex);
+    if (hex(digest("outcry/state/1", idBytes, ...parts)) !== root) {
+      throw refuse("your node does not prove that this vault belongs to its network");
+    }
+    pins.name(id, "vault");
+  }
+
   /** Let the vault take exactly `units`: by a permit that goes with the deposit, if the token knows
    * permits, and by an approval otherwise. `onLeave` hears what the wallet is about to be asked. */
   async allow(
@@ -85,6 +107,7 @@ export class Vault {
   ): Promise<Permit | null> {
     await this.#checkOpen();
     if (!this.#network.genesis.contracts[token.id]) await this.#checkRegistered(token);
+    await this.#checkConfirmed(token);
     const [owner, spender, value] = [this.#owner, this.#address, units * this.#scale(token)];
     if (isCoin(token)) {
       if (await this.chain.acceptsCoin(owner, value)) return null;
@@ -98,7 +121,8 @@ export class Vault {
   }
 
   /** Send a deposit for the owner's account, after `allow`; the hash of its transaction. */
-  deposit(token: Token, units: bigint, permit: Permit | null): Promise<string> {
+  async deposit(token: Token, units: bigint, permit: Permit | null): Promise<string> {
+    await this.#checkConfirmed(token);
     const what = [BigInt(token.id), units, this.#owner] as const;
     const data = permit
       ? AbiFunction.encodeData(VAULT.depositWithPermit, [...what, ...permit])
@@ -150,6 +174,11 @@ export class Vault {
 
   async #checkOpen(): Promise<void> {
     if (await view(this.chain, this.#address, VAULT.stopped)) throw new ChainFault("ended");
+  }
+
+  async #checkConfirmed(token: Token): Promise<void> {
+    await this.#network.pins.requireNetwork(this.chain.id);
+    await this.#network.pins.requireTerms([token]);
   }
 
   /** With a false id or scale, a node could have you deposit another token, or more. */

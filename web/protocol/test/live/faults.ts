@@ -123,31 +123,31 @@ for (const code of ["E020", "E103", "E104"]) {
   });
 }
 
-test("a nonce that another program has used is replaced", async (context) => {
+test("a nonce that another program has used is replaced only for a cancel", async (context) => {
   context.mock.method(Math, "random", () => 0); // both draw the same lane
   const [early, late] = [await relayed(context), await relayed(context)];
+  const cancelling = await relayed(context);
   const { envelope } = await early.trader.submit(bid("early"));
   const { height } = await early.trader.outcome(envelope);
   for (const node of NODES) {
     const status = () => direct.ask<outcry.Health>(node, { path: "/v1/health" });
     await until(async () => (await status()).height >= (height ?? 0));
   }
-  await late.trader.submit(bid("late"));
-  assert.ok(new Set(late.one.wires).size > 1);
-  assert.equal(await timesPlaced(late.one.wires), 1);
+  await assert.rejects(late.trader.submit(bid("late")), { code: "E446", isInDoubt: true });
+  assert.equal(new Set(late.one.wires).size, 1);
+  await cancelling.trader.submit([outcry.cancelAll()]);
+  assert.equal(new Set(cancelling.one.wires).size, 2);
 });
 
 test("a lone node that takes an order and calls its nonce used gets no second one", async (context) => {
   const { one } = await relayed(context);
   const api = new outcry.Api([one.url]);
-  const trader = await outcry.Trader.connect(api, network, wallet.address, secret, {
-    changesNonces: false,
-  });
+  const trader = await outcry.Trader.connect(api, network, wallet.address, secret);
   one.meddle = async ({ method, path }, pass) => {
     if (method === "POST") return pass().then(() => refusal("E104", 400));
     return path.startsWith("/v1/envelopes/") ? refusal("E404", 404) : pass();
   };
-  await assert.rejects(trader.submit(bid("alone")), { code: "E104" });
+  await assert.rejects(trader.submit(bid("alone")), { code: "E446", isInDoubt: true });
   assert.equal(await timesPlaced(one.wires), 1);
 });
 

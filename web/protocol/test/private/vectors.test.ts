@@ -6,10 +6,11 @@ import { hex, unhex } from "../../src/codec.ts";
 import { cipherReady } from "../../src/private/cipher.ts";
 import { Credentials } from "../../src/private/credentials.ts";
 import { pack, unpack } from "../../src/private/layout.ts";
-import { checkedKeys } from "../../src/private/proofs.ts";
+import { chatKeys } from "../../src/private/proofs.ts";
 import { admitSealed, inboxOf, roomId, signSealed } from "../../src/private/rooms.ts";
 import { CARD, idOf } from "../../src/private/shapes.ts";
 import { findStamp } from "../../src/private/stamps.ts";
+import { checkedAccount } from "../../src/trust/accounts.ts";
 import type { SignedProofView } from "../../src/views.ts";
 import vectors from "./vectors.json" with { type: "json" };
 
@@ -23,7 +24,9 @@ const members = vectors.validators.map((key, place) => {
 });
 
 function keysIn(told: Partial<SignedProofView>, whose = account) {
-  return checkedKeys({ ...signedProof, ...told }, whose, { epoch: 3, members }, network);
+  return chatKeys(
+    checkedAccount({ ...signedProof, ...told }, whose, { epoch: 3, members }, network),
+  );
 }
 
 test("inboxes and messages are named as in Python", () => {

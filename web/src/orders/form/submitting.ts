@@ -61,7 +61,8 @@ export function sendTicket(ticket: Ticket): void {
 export function spentUnits({ kind, grid }: Market, ticket: Ticket): bigint {
   if (kind === "perpetual") return isIsolated.value ? ticket.costs.topUp : 0n;
   if (ticket.side === "buy") return purchaseUnits(grid, ticket);
-  const buyBack = purchaseUnits(grid, { price: 0, trigger: ticket.stopLoss, size: ticket.size });
+  const { stopLossLimit: price = 0, stopLoss: trigger, size } = ticket;
+  const buyBack = purchaseUnits(grid, { price, trigger, size });
   return positive(buyBack - ticket.costs.total);
 }
 

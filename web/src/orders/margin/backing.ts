@@ -6,13 +6,13 @@ import { address, balances, trader } from "../../account/session.ts";
 import { network } from "../../app/connection.ts";
 import { oneOf, remembered } from "../../app/remembered.ts";
 import type { Operation } from "../atomic.ts";
+import { STOP_ROOM_PERCENT } from "../costs.ts";
 import { orders } from "../following.ts";
 import { positive, smaller } from "./leverage.ts";
 import { crossMargin } from "./margins.ts";
 import { removing } from "./operations.ts";
 
 const MARK_ROOM_PARTS = 1_000n; // of the positions' value stays, as marks move until a draw's turn
-const STOP_ROOM_PERCENT = 10n; // a stop without a limit gets dollars for a price so much higher
 
 export const usesWholeBalance = remembered("wholeBalance", true, oneOf([true, false]));
 
@@ -36,7 +36,7 @@ export function idleUnits(token: number): bigint {
 /** What a spot purchase needs in the free balance. */
 export function purchaseUnits(grid: Grid, order: Record<"price" | "trigger" | "size", number>) {
   if (order.price) return grid.notional(order.price, order.size);
-  return (grid.notional(order.trigger, order.size) * (100n + STOP_ROOM_PERCENT)) / 100n;
+  return (grid.notional(order.trigger, order.size) * BigInt(100 + STOP_ROOM_PERCENT)) / 100n;
 }
 
 /** The free units, and those that can be drawn from the cross margin. */

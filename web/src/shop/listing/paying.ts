@@ -83,20 +83,21 @@ function actionOf(order: Order, note: FileToLease): Action {
 
 /** Send a payment, unless another tab has sent one since the checkout began. */
 async function submitOnce(payer: Trader, action: Action, listing: Units, after: number) {
-  const key = await payer.listed();
+  const key = await (await payer.rights()).proven();
   const earlier = await newestPurchase(payer.account, listing, after);
   const pending = pendingPayment(payer.account, listing);
   if (earlier || pending.peek()) throw new Error(t("shop.pay.elsewhere"));
   if (!key) throw new Error(t("shop.pay.failed"));
   const remember = (envelope: string) => {
-    pending.value = { envelope, after, untilMs: key.expires_ms };
+    pending.value = { envelope, after, untilMs: key.expiresMs };
   };
   remember("");
   try {
     await executeAs(payer, [action], remember);
   } catch (error) {
     if (!(error instanceof Refused) || error.isInDoubt) throw new Error(t("shop.pay.pending"));
-    pending.value = null;
+    // A node that has refused to take the envelope could still pass it on.
+    if (!error.envelope) pending.value = null;
     throw error;
   }
 }

@@ -1,18 +1,13 @@
 // A payment is stored before it is sent. Until its outcome is known, no tab pays for that listing.
 
-import {
-  type EnvelopeView,
-  type PurchaseView,
-  queries,
-  type Status,
-  type Units,
-} from "@outcry/protocol";
+import { type EnvelopeView, type PurchaseView, queries, type Units } from "@outcry/protocol";
 import { address } from "../../account/session.ts";
 import { api, network } from "../../app/connection.ts";
 import { notify } from "../../app/notices.ts";
 import { remembered } from "../../app/remembered.ts";
 import { useLoaded } from "../../ui/loading.tsx";
 import { shopLink } from "../links.ts";
+import { hasEnded } from "../payer.ts";
 import { t } from "../texts.ts";
 
 const LOOK_MS = 1_000;
@@ -52,13 +47,12 @@ export function usePendingPayment(listing: Units): boolean {
 async function follow(buyer: string, listing: Units): Promise<void> {
   const pending = pendingPayment(buyer, listing).peek();
   if (!pending) return;
-  const { time_ms } = await api.get<Status>("/v1/status");
   const sent = await api.get<EnvelopeView>(`/v1/envelopes/${pending.envelope}`).catch(() => null);
   const purchase = await newestPurchase(buyer, listing, pending.after);
   const stored = pendingPayment(buyer, listing);
   if (stored.peek()?.envelope !== pending.envelope) return;
   if (purchase) return showPaid(purchase);
-  if (sent?.rejections.length || time_ms > pending.untilMs) {
+  if (sent?.rejections.length || hasEnded(pending.untilMs)) {
     stored.value = null;
     notify(t("shop.pay.failed"), "error");
   }

@@ -1,0 +1,1 @@
+from tests.page.frame.conftest import bob, cluster, node  # noqa: F401
