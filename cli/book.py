@@ -45,7 +45,7 @@ def book(
         return _as_json(viewer, await viewer.book(market, depth, group=group), depth)
 
     async def go_on(viewer: "Viewer") -> None:
-        from outcry.client.stream import patiently
+        from outcry.client.transport.polling import patiently
 
         symbol = viewer.grid(market).symbol
         async with viewer.stream("book", market=symbol) as updates:

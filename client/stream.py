@@ -12,7 +12,7 @@ A stream waits for its node however long that is away. It ends only if the node 
 sending what cannot be used.
 """
 
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
+from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, TypeVar
@@ -27,13 +27,13 @@ from outcry.client.faults import (
     BookDiverged,
     ClientFault,
     NodeMisbehaved,
-    NodeUnreachable,
     RefusedByNode,
     StreamBroken,
 )
 from outcry.client.logs import get_logger
 from outcry.client.markets.book import LocalBook
 from outcry.client.transport.http import Nodes
+from outcry.client.transport.polling import PASSING
 from outcry.primitives import codec
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.text.mismatch import complaint
@@ -43,7 +43,6 @@ if TYPE_CHECKING:
     from outcry.exchange.types.events import AccountEvent
 
 E = TypeVar("E", bound="AccountEvent")
-T = TypeVar("T")
 
 log = get_logger(__name__)
 
@@ -54,10 +53,6 @@ PAUSE_S_MIN = 0.1  # between two connections, doubled each time
 PAUSE_S_MAX = 3.0
 STEADY_S_MIN = 30.0  # a connection that lasted so long counts as a good one, updates or not
 SNAPSHOT_TIMEOUT_S = 10.0  # a node that does not send one counts as lost
-
-_PASSING = frozenset(  # the node is busy, slow or starting: asking again helps
-    {"E412", "E429", "E483", "E484", "E485", "E487", "E491", "E494", "E605", "E643", "E644"}
-)
 
 
 @dataclass(frozen=True, slots=True)
@@ -241,20 +236,6 @@ async def open_stream(nodes: Nodes, channel: str, key: Mapping[str, str]) -> Asy
         yield stream
 
 
-async def patiently(read: Callable[[], Awaitable[T]]) -> T:
-    """Make a request on behalf of a stream: like the stream, it waits for a node that is away."""
-    pause = PAUSE_S_MIN
-    while True:
-        try:
-            return await read()
-        except (NodeUnreachable, RefusedByNode) as fault:
-            if isinstance(fault, RefusedByNode) and fault.code not in _PASSING:
-                raise
-            log.info("read_repeated", code=fault.code, reason=fault.sentence)
-        await trio.sleep(pause)
-        pause = min(pause * 2, PAUSE_S_MAX)
-
-
 def read_frame(data: bytes) -> Frame:
     """Decode a frame of the stream, or raise `Unusable`."""
     try:
@@ -276,6 +257,6 @@ def read_events(data: dict[str, Any]) -> tuple[EventView, ...]:
 def refuse(error: dict[str, str]) -> None:
     """Raise a node's error: `Lost` if it is temporary, otherwise `RefusedByNode`."""
     code, message = error.get("code", ""), error.get("message", "")
-    if code in _PASSING:
+    if code in PASSING:
         raise Lost(message)
     raise RefusedByNode(code, message, error.get("next", ""))

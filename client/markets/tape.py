@@ -7,13 +7,17 @@ is read from the history, page by page.
 
 from collections.abc import AsyncIterator, Awaitable, Callable
 from functools import partial
+from typing import TYPE_CHECKING
 
 import msgspec
 import trio
 
 from outcry.answers.markets import TradesData, TradeView
 from outcry.client.faults import StreamBroken
-from outcry.client.stream import Stream, patiently
+from outcry.client.transport.polling import patiently
+
+if TYPE_CHECKING:
+    from outcry.client.stream import Stream
 
 PAGE_TRADES_MAX = 1_000  # as many as a node gives in one answer
 READS_MAX = 8  # in a row that did not bring the next trade: `StreamBroken`
@@ -23,7 +27,7 @@ Read = Callable[[int, int], Awaitable[list[TradeView]]]
 """Trades from a number on, as many as wanted; a node that is behind gives fewer, or older ones."""
 
 
-async def whole_tape(updates: Stream, read: Read, after: int | None) -> AsyncIterator[TradeView]:
+async def whole_tape(updates: "Stream", read: Read, after: int | None) -> AsyncIterator[TradeView]:
     """The trades after number `after`, or after the newest one when the stream begins.
 
     Errors: `StreamBroken` when no node has the missing ones, and those of the stream.

@@ -46,7 +46,7 @@ class MarketplaceTrader(SheetMethods, BuyingMethods, StepMethods, FeaturingMetho
             yield changes
 
     async def _changes(self, updates: Stream) -> AsyncGenerator[PurchaseView, None]:
-        from outcry.client.stream import patiently
+        from outcry.client.transport.polling import patiently
 
         read_due = partial(self.all_purchases_of, self._client.address, only="turn")
         async for update in updates:
