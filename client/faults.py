@@ -401,9 +401,9 @@ class LimitNeeded(ClientFault, code="E525"):
 
     def __init__(self, reason: str, terms: str, argument: str, option: str) -> None:
         """`terms` are those that the node suggests; `argument` and `option` would accept them."""
-        super().__init__(f"{reason}, and a node's word cannot set your limit")
+        super().__init__(f"{reason}, and a node cannot choose your limit")
         self.reason, self.terms = reason, terms
-        self.advice = f"give your own: to {terms}, add {option} (in Python: {argument})"
+        self.advice = f"give your own: to {terms}, use {option} (in Python: {argument})"
 
 
 class AmountOffGrid(ClientFault, code="E460"):

@@ -6,7 +6,7 @@ from functools import cached_property
 
 import trio
 
-from outcry.client.faults import ClientFault
+from outcry.client.faults import ClientFault, LimitNeeded
 from outcry.routing.chain import ChainReader, EvmBlock
 from outcry.routing.contracts.aggregator import Aggregator
 from outcry.routing.faults import InvalidIntent, NoLiquidity
@@ -29,7 +29,7 @@ class SwapQuote:
 
     `gas_cost` is denominated in the token being bought, and is None if no pool prices the native
     coin. `single` is the best route that uses only one venue. `skipped` gives the reason for each
-    venue that was left out.
+    venue that was left out. If it `needs_limit`, only a node vouches for the part on Outcry.
     """
 
     terms: SwapTerms
@@ -43,6 +43,7 @@ class SwapQuote:
     skipped: dict[str, str]
     needs_approvals: bool
     may_use_outcry: bool
+    needs_limit: LimitNeeded | None = None
 
 
 @dataclass(frozen=True)

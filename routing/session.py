@@ -33,6 +33,7 @@ from outcry.routing.execution.swap import Place, Swap
 from outcry.routing.execution.through_safe import SafeExecutor
 from outcry.routing.gas import GasOracle
 from outcry.routing.intent import Intent
+from outcry.routing.limits import limited_swap
 from outcry.routing.price_check import check_swap
 from outcry.routing.protection import LEVELS
 from outcry.routing.quoting import SwapQuote, VenueReader, VenueSnapshot
@@ -176,7 +177,7 @@ class Routing:
         amount = min(exact, terms.amount)  # Outcry trades whole lots
         gas_wei = route.gas * snapshot.gas_wei
         singles = [snapshot.only(name).search(terms.amount) for name in self.reader.venues]
-        return SwapQuote(
+        quote = SwapQuote(
             terms=terms,
             order=terms.order(amount, *terms.bounds(amount, quoted)),
             route=route,
@@ -189,6 +190,9 @@ class Routing:
             needs_approvals=needs_approvals,
             may_use_outcry=any(pool.call is None for pool in snapshot.pools),
         )
+        if self.trader is None:
+            return quote
+        return await limited_swap(OutcryVenue(self.trader, self.tokens), self.tokens, quote)
 
     async def check_price(self, quote: SwapQuote) -> PriceCheck:
         """Compare a quote, without its gas, with the reference price of the trader's network."""
@@ -231,7 +235,7 @@ class Routing:
 
         If a swap with this `swap_id` already exists, that swap is resumed instead.
 
-        Errors: `LimitExceeded`, `BalanceTooLow`, and any error from `resume`.
+        Errors: `LimitExceeded`, `LimitNeeded`, `BalanceTooLow`, and any error from `resume`.
         """
         swap_id = swap_id or secrets.token_hex(6)
         if not _SWAP_ID.fullmatch(swap_id):
@@ -278,6 +282,8 @@ class Routing:
 
     async def _begin(self, swap_id: str, quote: SwapQuote) -> Swap:
         await self._check(quote)
+        if quote.needs_limit is not None and self.trader is not None:
+            self.trader._limits.confirm(quote.needs_limit)
         begun_s = int(self.chain.now_s())
         return Swap(
             id=swap_id,

@@ -42,7 +42,7 @@ async def begin(routing: Routing, options: SwapOptions, intent: Intent, swap_id:
             if options.as_json:
                 print_json({"quote": fields, "simulated": is_simulated})
             return
-        if not options.yes:
+        if not (options.yes or quote.needs_limit):  # that is asked about in any case
             confirm("Swap?")
         swap_id = swap_id or secrets.token_hex(4)
         work = partial(routing.swap, quote, swap_id=swap_id)

@@ -234,7 +234,8 @@ class Orders(Viewer):
     ) -> Conditional:
         """Create a stop order that places `order` once the market trades at or beyond `price`.
 
-        `when` builds the action, and `place_when` also sends it.
+        `when` builds the action, and `place_when` also sends it. A market order is limited to 10%
+        beyond `price`, unless the market's band limits it.
 
         If you set `trail`, the trigger follows the market's best price at that distance. `other` is
         the client id of an order to link with this one, so that one cancels the other. `instead_of`
@@ -271,6 +272,8 @@ class Orders(Viewer):
         It triggers a market order when the price retraces by `distance` from its best level. Give
         `distance` in quote tokens, or as a percentage such as "3%". In a perpetual market, the stop
         follows the mark price and is reduce-only.
+
+        Errors: `LimitNeeded` if no signed price supports the node's; then use `place_when`.
         """
         side, grid = side_of(side), self.grid(market)
         price = await self._followed(grid, side)
@@ -283,6 +286,7 @@ class Orders(Viewer):
                 f"the distance is not below the price, {grid.price_text(price)}; make it smaller, "
                 "or write a percentage such as 3%"
             )
+        await self._limits.check_start(grid, side, price, ticks)
         happens = _turns_against(side)
         trigger = price - ticks if side is Side.SELL else price + ticks
         order = self.order(market, side, size, client_id=client_id, reduce_only=grid.is_perpetual)

@@ -21,7 +21,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from msgspec.structs import replace
 
-from outcry.client.faults import LimitNeeded, RefusedByNode, UnknownSymbol
+from outcry.client.faults import LimitNeeded, OrderRejected, UnknownSymbol
 from outcry.client.prices.benchmarks import read_reference, whole
 from outcry.client.prices.signed import SignedPrices
 from outcry.exchange.admission import check_actions
@@ -75,8 +75,18 @@ def worst_ticks(price: Fraction | int, side: Side, room_ppm: int = ROOM_PPM) -> 
     return min(max(min(ceil(price - room), floor(price)), 1), PRICE_TICKS_MAX)
 
 
+def worst_rate(trusted: Trusted, slippage_ppm: int) -> Fraction:
+    """The least that a conversion may get for a unit. A wide slippage is the trader's own room."""
+    return trusted.price * Fraction(PPM - max(ROOM_PPM, slippage_ppm), PPM)
+
+
 def _refuse(needed: LimitNeeded) -> None:
     raise needed
+
+
+async def _is_unknown() -> bool:
+    """A client without a wallet has only a node's word for the kind of its chain."""
+    return False
 
 
 class Limits:
@@ -86,11 +96,11 @@ class Limits:
         self,
         viewer: Viewer,
         height: Callable[[], Awaitable[int]],
-        is_development: Callable[[], Awaitable[bool]] | None = None,
+        is_development: Callable[[], Awaitable[bool]] = _is_unknown,
     ) -> None:
         self._viewer, self._known = viewer, viewer._known
         self.signed = SignedPrices(viewer, height)
-        self._is_development = is_development
+        self.is_development = is_development
         self.confirm: Callable[[LimitNeeded], None] = _refuse
         self._priced: OrderedDict[int, _Priced] = OrderedDict()  # by the identity of the action
 
@@ -101,22 +111,23 @@ class Limits:
 
         On a development chain the price is 0 if even the node has none.
         """
-        if give == get:
-            return Trusted(Fraction(1), None)
         if self.signed.covers(give, get):
             if (marks := await self.signed.marks()) is None:
                 return None
             if rate := marks.rate(give, get):
                 return Trusted(rate, marks.height)
-        if self._is_development is None or not await self._is_development():
+        if not await self.is_development():
             return None
         tokens = self._known.tokens[give], self._known.tokens[get]
         last = await read_reference(self._viewer, *tokens)
         price = last.price * whole(1, tokens[0]) / whole(1, tokens[1]) if last else Fraction()
         return Trusted(price, None)
 
-    async def trusted_price(self, number: int) -> Trusted | None:
-        """A market's price in ticks. It is 0 if the market is known to have none yet."""
+    async def trusted_price(self, number: int, own: int | None = None) -> Trusted | None:
+        """A market's price in ticks: the trader's `own`, if given. It is 0 if the market is known
+        to have none yet."""
+        if own is not None:
+            return Trusted(Fraction(own), None)
         market = self._known[number]
         if market.is_perpetual:
             marks = await self.signed.marks()
@@ -128,33 +139,56 @@ class Limits:
     async def suggestion(self, grid: Grid, side: Side) -> int:
         """A limit from the node's figures: near the last trade, or else near the best offer.
 
-        Errors: `RefusedByNode` (E209) if the market has neither.
+        Errors: `OrderRejected` (E209) if the market has neither.
         """
         [shown] = await self._viewer.market_statistics(grid.symbol)
         best = shown.ask if side is Side.BUY else shown.bid
         if not (price := shown.last or (best and best[0])):
             message = f"{grid.symbol} has no order to match now"
-            raise RefusedByNode(NoLiquidity.code, message, "place an order with a price")
+            raise OrderRejected(NoLiquidity.code, message, "place an order with a price", [])
         return worst_ticks(price, side)
 
     async def worst_price(self, grid: Grid, side: Side) -> int:
         """The limit of a market order, in ticks. Errors: `LimitNeeded`, those of `suggestion`."""
         return await self._limit(grid, side, await self.trusted_price(grid.market))
 
+    async def shown_price(self, grid: Grid, side: Side) -> int:
+        """`worst_price` for a caller who has a person confirm it in any case."""
+        trusted = await self.trusted_price(grid.market)
+        return await self._limit(grid, side, trusted or Trusted(Fraction(), None))
+
     async def _limit(self, grid: Grid, side: Side, trusted: Trusted | None) -> int:
         if trusted is not None and trusted.price:
             return worst_ticks(trusted.price, side)
         ticks = await self.suggestion(grid, side)
         if trusted is None:
-            self.confirm(_price_needed(unsigned(grid.symbol), grid, side, ticks))
+            self.confirm(_price_needed(lacking(grid.symbol), grid, side, ticks))
         return ticks
+
+    async def check_start(self, grid: Grid, side: Side, ticks: int, distance: int) -> None:
+        """Check the node's price at which a trailing stop begins, since its limit follows from it.
+
+        Errors: `LimitNeeded`.
+        """
+        trusted = await self.trusted_price(grid.market)
+        sign = 1 if side is Side.BUY else -1
+        if trusted is not None and (
+            not trusted.price or sign * (ticks - worst_ticks(trusted.price, side)) <= 0
+        ):
+            return
+        first, trail = grid.price_text(ticks + sign * distance), grid.price_text(distance)
+        turn, word = ("rises", "buy") if side is Side.BUY else ("falls", "sell")
+        argument = f'place_when(order, Trigger.{turn.upper()}, "{first}", trail="{trail}")'
+        command = f"outcry order when {grid.symbol} {turn} {first} {word} SIZE --trail {trail}"
+        terms = f"begin with a trigger at {first} {grid.quote.symbol}"
+        self.confirm(LimitNeeded(lacking(grid.symbol, trusted), terms, argument, command))
 
     # Orders
 
     async def limited(self, actions: Sequence[Action]) -> Sequence[Action]:
         """The same actions, with a limit for each market order in them.
 
-        Errors: `TriggerReached`, and those of `worst_price`.
+        Errors: `OrderRejected` (E245), and those of `worst_price`.
         """
         if not any(map(_lacks_limit, actions)):
             return actions
@@ -238,16 +272,23 @@ class Limits:
         return {position: priced.order for position, priced in found if priced and priced.order}
 
 
-def unsigned(what: str) -> str:
+def lacking(what: str, trusted: Trusted | None = None, slippage_ppm: int = 0) -> str:
     """Why a limit is needed in a market or for a pair of tokens."""
-    return f"no signed price is available for {what}"
+    if trusted is None:
+        return f"no signed price is available for {what}"
+    percent = 100 * max(ROOM_PPM, slippage_ppm) / PPM
+    return f"the quote is more than {percent:g}% from the fair price of {what}"
+
+
+def price_needed(reason: str, side: Side, what: str, price: str) -> LimitNeeded:
+    """Ask for the trader's own price for a market order, in place of this one from a node."""
+    terms = f"{side.name.lower()} {what} at {price} or {'less' if side is Side.BUY else 'more'}"
+    argument = f'price="{price}", lifetime=Lifetime.IOC'
+    return LimitNeeded(reason, terms, argument, f"the price {price} and --lifetime ioc")
 
 
 def _price_needed(reason: str, grid: Grid, side: Side, ticks: int) -> LimitNeeded:
-    price, bound = grid.price_text(ticks), "less" if side is Side.BUY else "more"
-    terms = f"{side.name.lower()} {grid.base.symbol} at {price} {grid.quote.symbol} or {bound}"
-    argument = f'price="{price}", lifetime=Lifetime.IOC'
-    return LimitNeeded(reason, terms, argument, f"{price} --lifetime ioc")
+    return price_needed(reason, side, grid.base.symbol, grid.price_text(ticks))
 
 
 def _is_market_order(order: Place) -> bool:
@@ -284,16 +325,15 @@ def _with_order(action: Action, order: Place) -> Action:
 
 
 def _check_exits(action: Action, grid: Grid, price: Fraction) -> None:
-    """Raise `TriggerReached` for an exit that would follow a market order at once.
+    """Raise `OrderRejected` (E245) for an exit that would follow a market order at once.
 
     The exchange compares exits with the entry's limit if it has one, and so would not notice.
     """
     for one in getattr(action, "exits", ()):
         if isinstance(one, Conditional) and (one.price >= price) == (one.when is Trigger.FALLS):
             side = "below" if one.when is Trigger.FALLS else "above"
-            raise TriggerReached(
-                f"an exit at {grid.price_text(one.price)} would be triggered by its entry; choose "
-                f"a trigger price {side} {grid.price_text(round(price))}"
-            )
+            message = f"an exit at {grid.price_text(one.price)} would be triggered by its entry"
+            advice = f"choose a trigger price {side} {grid.price_text(round(price))}"
+            raise OrderRejected(TriggerReached.code, message, advice, [])
     if isinstance(inner := getattr(action, "order", None), Action):
         _check_exits(inner, grid, price)

@@ -7,6 +7,7 @@ from math import inf, prod, sqrt
 
 from outcry.client.evm.chain import COIN
 from outcry.client.faults import RefusedByNode
+from outcry.client.prices.limits import Trusted
 from outcry.client.trader import Trader
 from outcry.exchange.admission import SINCE
 from outcry.exchange.types.faults import UnknownAccount
@@ -122,6 +123,14 @@ class OutcryVenue(Venue):
                 lots, quote = await self._traded(market, max(0, int(since_s * 1000)))
                 total += lots * market.lot_units if number == market.base else quote
         return total * self.scale(number)
+
+    async def trusted_rate(self, sell: ChainToken, buy: ChainToken) -> Trusted | None:
+        """The units of `buy` that a unit of `sell` is worth by a trusted price, if there is one."""
+        give, get = (self._number(self._tokens.pooled(token)) for token in (sell, buy))
+        if give is None or get is None:
+            return None
+        rate = await self.trader._limits.trusted_rate(give, get)
+        return rate and rate._replace(price=rate.price * self.scale(get) / self.scale(give))
 
     def scale(self, number: int) -> int:
         """The units of a token's contract that make one unit on Outcry."""

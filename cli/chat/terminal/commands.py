@@ -16,6 +16,7 @@ from outcry.cli.chat.terminal.pictures import PictureRefused, sketched
 from outcry.cli.chat.terminal.rooms import PrivateRoom, speaker
 from outcry.cli.options import leading_span
 from outcry.cli.order.accounts import orders_remark, remaining_orders, unlisted_remarks
+from outcry.exchange.types.actions import Lifetime
 from outcry.primitives.faults import Fault
 
 if TYPE_CHECKING:
@@ -239,10 +240,13 @@ async def _order(self: Commands, side: str, rest: str) -> None:
     preview = panel.preview(side, size, price)
     if check := await trader.check_price(panel.market, side, size, price):
         self.session.notice(f"warning: {check}" if check.is_bad else str(check))
+    limit = price or await panel.worst_price(trader, side)
+    preview += "" if price else f", at {limit} or better"
     if not await self.session.confirm(preview + await panel.shortage(trader, side, size, price)):
         self.session.notice("not sent")
         return
-    self.last_order, message = await panel.place(trader, side, size, price)
+    lifetime = Lifetime.GTC if price else Lifetime.IOC
+    self.last_order, message = await panel.place(trader, side, size, limit, lifetime)
     self.session.notice(f"{message}; to show it to the room: /show")
 
 

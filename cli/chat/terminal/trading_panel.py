@@ -6,10 +6,13 @@ from typing import TYPE_CHECKING, Any, Final
 from outcry.cli.chat.terminal.orders import describe, traded
 from outcry.client.amounts import plain, text
 from outcry.client.faults import ClientFault
+from outcry.client.markets.words import side_of
+from outcry.client.orders.unfilled import CODES, left_unfilled
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
     from outcry.client import OrderView, PreviewView, StatisticsView, Trader, Viewer
+    from outcry.exchange.types.actions import Lifetime
 
 
 ALERTS_ITEMS_MAX: Final = 20  # prices to watch; then the first is forgotten
@@ -84,22 +87,27 @@ class TradingPanel:
         worth = f"worth {total}" if self._grid.is_perpetual else f"{total} before fees"
         return f"{side} {size} {traded(self._grid)} at {price}: {worth}"
 
+    async def worst_price(self, trader: "Trader", side: str) -> str:
+        """The limit of a market order, for the user to confirm. Errors: E209 without any price."""
+        return self._grid.price_text(await trader._limits.shown_price(self._grid, side_of(side)))
+
     async def place(
-        self, trader: "Trader", side: str, size: str, price: str | None
+        self, trader: "Trader", side: str, size: str, price: str, lifetime: "Lifetime"
     ) -> tuple[bytes, str]:
         """Place an order; its envelope, and its result.
 
         Errors: those of `Trader.buy`; `RefusedByNode` if it was refused.
         """
         act = trader.buy if side == "buy" else trader.sell
-        sent = await act(self.market, size, price)
+        sent = await act(self.market, size, price, lifetime=lifetime)
         done = await trader.wait_executed(sent.id)
         trader.check_actions(done, sent.actions)
         try:
             placed = await trader.placed_by(sent.id)
         except ClientFault as fault:  # it is executed all the same
             return sent.id, f"executed; no node shows the result now ({fault.code})"
-        return sent.id, ", ".join(map(self.describe, placed)) or "done"
+        stopped = ["; ".join(left_unfilled(self._grid, it)) for it in placed if it.status in CODES]
+        return sent.id, ", ".join([*map(self.describe, placed), *stopped]) or "done"
 
     async def shortage(self, trader: "Trader", side: str, size: str, price: str | None) -> str:
         """A remark if the account has too little for an order, if that is known before; or nothing.

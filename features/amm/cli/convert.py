@@ -44,6 +44,15 @@ def convert(
         list[str] | None,
         typer.Option("--via", metavar="MARKET", help="Choose the route: once for each market."),
     ] = None,
+    limit: Annotated[
+        str | None,
+        typer.Option(
+            "--limit",
+            metavar="AMOUNT",
+            help="Least amount to get, or with --exact-output most to give; default: 5% from the "
+            "price that validators have signed.",
+        ),
+    ] = None,
 ) -> None:
     """Convert one token into another, or pay in a token that you do not hold.
 
@@ -62,6 +71,7 @@ def convert(
             exact_output=exact_output,
             slippage_percent=options.slippage,
             via=via or (),
+            limit=limit,
         )
         result = {"quote": quote_fields(trader, quote)}
         if not is_approved(options, quote_lines(result["quote"]), quote):

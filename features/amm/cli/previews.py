@@ -4,7 +4,7 @@ import sys
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from fractions import Fraction
-from typing import TYPE_CHECKING, Annotated, Any, Final
+from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
@@ -17,9 +17,15 @@ if TYPE_CHECKING:
     from outcry.client import Viewer
     from outcry.features.amm.client import PositionPlan, Quote
 
-LOSS_PPM_MAX: Final = 1_000  # of a deposit; a smaller loss at a bad price only warns a script
-
 Fields = dict[str, Any]
+FairPriceOption = Annotated[
+    str | None,
+    typer.Option(
+        "--fair-price",
+        metavar="PRICE",
+        help="Keep within 5% of this price; default: the price that validators have signed.",
+    ),
+]
 
 
 @dataclass(frozen=True)
@@ -37,39 +43,17 @@ class PreviewOptions(SendOptions):
 
 
 def is_approved(
-    options: PreviewOptions,
-    lines: Iterable[str],
-    quote: "Quote | None",
-    plan: Fields | None = None,
+    options: PreviewOptions, lines: Iterable[str], shown: "Quote | PositionPlan"
 ) -> bool:
     """Print a preview; whether to send it. Errors: those of `confirm`.
 
-    A script is stopped by the index and by its own price impact. It is only warned by the last
-    price, which anybody can set with one small trade.
+    What needs a limit is asked about when it is sent, also with --yes.
     """
-    from outcry.client.prices.price_check import DISTANCE_PPM_MAX
-
     for line in lines:
         typer.echo(line, err=options.as_json)
-    if options.dry_run or options.yes:
-        return not options.dry_run
-    check = quote.price_check if quote else None
-    is_bad = (check and check.is_bad and check.source == "index") or (plan and _is_costly(plan))
-    if is_bad or (quote and quote.impact_ppm > DISTANCE_PPM_MAX) or sys.stdin.isatty():
+    if sys.stdin.isatty() and not (options.dry_run or options.yes or shown.needs_limit):
         confirm("Send it?")
-    return True
-
-
-def _is_costly(plan: Fields) -> bool:
-    """Whether a deposit is far from the index, and would lose a notable part of its value."""
-    from outcry.exchange.types.genesis import PPM
-
-    check = plan["price_check"]
-    if not check["is_bad"] or check["source"] != "index":
-        return False
-    base, quote = (Fraction(one["amount"]) for one in plan["deposit"])
-    value = base * Fraction(check["benchmark"]) + quote
-    return Fraction(check["loss"]) * PPM > value * LOSS_PPM_MAX
+    return not options.dry_run
 
 
 def percent(ppm: int) -> str:
@@ -95,15 +79,15 @@ def quote_fields(viewer: "Viewer", quote: "Quote") -> Fields:
     """A quote in decimal numbers."""
     from outcry.client.prices.price_check import rounded_text
 
-    first, last = quote.action.token, quote.legs[-1].got_token
+    first, last = quote.bounds.token, quote.legs[-1].got_token
     give, get = money(viewer, first, quote.given), money(viewer, last, quote.got)
     return {
         "route": [leg.market for leg in quote.legs],
-        "exact_output": quote.action.is_exact_output,
+        "exact_output": quote.bounds.is_exact_output,
         "give": give,
         "get": get,
-        "give_at_most": money(viewer, first, quote.action.give),
-        "get_at_least": money(viewer, last, quote.action.get),
+        "give_at_most": money(viewer, first, quote.bounds.give),
+        "get_at_least": money(viewer, last, quote.bounds.get),
         "price": rounded_text(Fraction(give["amount"]) / Fraction(get["amount"])),
         "price_impact_percent": percent(quote.impact_ppm),
         "price_check": check_fields(quote.price_check),

@@ -13,6 +13,7 @@ from outcry.cli.output import say
 from outcry.cli.payments import payment
 from outcry.cli.whole_balance import free_amount, is_all
 from outcry.features.amm.cli.previews import (
+    FairPriceOption,
     Fields,
     PreviewOptions,
     is_approved,
@@ -72,6 +73,7 @@ def add(
     cover: Annotated[
         bool, typer.Option("--cover", help="Ask for a sponsor's cover for impermanent loss.")
     ] = False,
+    fair_price: FairPriceOption = None,
 ) -> None:
     """Open a position that earns the pool's fees while the price is in its range.
 
@@ -90,6 +92,7 @@ def add(
             range_order=range_order,
             cover=cover,
             slippage_percent=options.slippage,
+            fair_price=fair_price,
         )
         return await _open(trader, plan, options)
 
@@ -104,6 +107,7 @@ def increase(
     position: PositionArgument,
     amount: AmountsOption,
     swap: SwapOption = None,
+    fair_price: FairPriceOption = None,
 ) -> None:
     """Add tokens to a position, and get its earnings. It keeps its range and its cover."""
     given = _by_token(amount)
@@ -112,7 +116,7 @@ def increase(
         await _chosen(trader, market, str(position))
         deposit = {token: await free_amount(trader, token, most) for token, most in given.items()}
         plan = await trader.liquidity.plan_increase(
-            position, deposit, swap=swap, slippage_percent=options.slippage
+            position, deposit, swap=swap, slippage_percent=options.slippage, fair_price=fair_price
         )
         return await _open(trader, plan, options)
 
@@ -129,6 +133,7 @@ def move(
     swap: Annotated[
         bool, typer.Option("--swap/--no-swap", help="Swap the tokens into the new range's ratio.")
     ] = True,
+    fair_price: FairPriceOption = None,
 ) -> None:
     """End a position, and put its tokens and fees into a new range.
 
@@ -138,7 +143,7 @@ def move(
     async def work(trader: "Trader") -> Fields:
         _warn_of_forfeits(*await _chosen(trader, market, str(position)))
         plan = await trader.liquidity.plan_move(
-            position, low, high, swap=swap, slippage_percent=options.slippage
+            position, low, high, swap=swap, slippage_percent=options.slippage, fair_price=fair_price
         )
         return await _open(trader, plan, options)
 
@@ -197,7 +202,7 @@ def _by_token(amounts: list[str]) -> dict[str, str]:
 
 async def _open(trader: "Trader", plan: "PositionPlan", options: PreviewOptions) -> Fields:
     result: Fields = {"plan": plan_fields(trader, plan)}
-    if not is_approved(options, plan_lines(result["plan"]), plan.swap, result["plan"]):
+    if not is_approved(options, plan_lines(result["plan"]), plan):
         return result
     result |= await finish(trader, await trader.liquidity.add(plan), wait=options.wait)
     if plan.increases is not None:

@@ -9,7 +9,7 @@ from functools import partial
 from typing import Final
 
 from outcry.client.amounts import Grid, text
-from outcry.client.faults import ClientFault
+from outcry.client.faults import ClientFault, LimitNeeded
 from outcry.client.markets.nearest_amount import nearest_amount
 from outcry.client.prices.price_check import Benchmark, PriceCheck
 from outcry.exchange.types.actions import PRICE_TICKS_MAX, SIZE_LOTS_MAX, Action
@@ -63,6 +63,7 @@ class PositionPlan:
     `low` and `high` are its rounded bounds. `price` is the pool's by then, which the provider
     chooses if the plan `sets_price`. First the position that it `replaces` ends, and then a `swap`
     balances the tokens. If it `increases` a position, the deposit is added to that one.
+    `needs_limit` and `priced_at` are as in a `Quote`.
     """
 
     market: str
@@ -77,12 +78,16 @@ class PositionPlan:
     deposit: AddLiquidity
     price_check: PriceCheck | None = None
     increases: int | None = None
+    needs_limit: LimitNeeded | None = None
+    priced_at: int | None = None
 
     @property
     def actions(self) -> list[Action]:
-        """The actions for one envelope."""
+        """The actions for one envelope. Errors: `LimitNeeded` if the plan `needs_limit`."""
+        if self.needs_limit is not None:
+            raise self.needs_limit
         removal = [] if self.replaces is None else [RemoveLiquidity(self.replaces)]
-        before: list[Action] = [*removal, *([self.swap.action] if self.swap else [])]
+        before: list[Action] = [*removal, *([self.swap.bounds] if self.swap else [])]
         if self.increases is None:
             return [*before, self.deposit]
         limits = self.deposit.base, self.deposit.quote, self.deposit.lowest, self.deposit.highest
@@ -214,7 +219,7 @@ class Planner:
 
     def _checked(self, swap: Quote) -> Quote:
         base, quote = self._grid.base, self._grid.quote
-        given = base if swap.action.token == self._market.base else quote
+        given = base if swap.bounds.token == self._market.base else quote
         return swap.checked(base, quote, given, self._snapshot.reference)
 
     def _check_lots(self, liquidity: int) -> None:
@@ -337,7 +342,7 @@ class Planner:
         point, target, (base, quote) = self._curve.point, self._target, self._request.funds
         if swap is None:
             return point, target, (base, quote)
-        [leg], action = swap.legs, swap.action
+        [leg], action = swap.legs, swap.bounds
         if leg.pool_lots and (quoter := self._offers(action.token).quoter):
             point, target = quoter.swap(point, leg.pool_lots).walk.end, self._request.price
         if action.token == self._market.base:

@@ -14,6 +14,7 @@ from math import inf, prod
 from operator import attrgetter
 from typing import Final, NamedTuple
 
+from outcry.client.faults import LimitNeeded
 from outcry.client.prices.benchmarks import whole
 from outcry.client.prices.price_check import Benchmark, PriceCheck, compare_swap
 from outcry.exchange.types.genesis import Market, Token
@@ -33,14 +34,24 @@ Route = tuple[int, ...]
 
 @dataclass(frozen=True)
 class Quote:
-    """A conversion at present prices, in units. Its `action` has the bound for slippage.
+    """A conversion at present prices, in units. Its `bounds` allow for slippage.
 
-    `price_check` is None if it ends in the token with which it begins.
+    `price_check` is None if it ends in the token with which it begins. If it `needs_limit`, only a
+    node vouches for the bounds. `priced_at` is the height of the signed state that limits them.
     """
 
     legs: Sequence[Leg]
-    action: Convert
+    bounds: Convert
     price_check: PriceCheck | None = None
+    needs_limit: LimitNeeded | None = None
+    priced_at: int | None = None
+
+    @property
+    def action(self) -> Convert:
+        """The action to send. Errors: `LimitNeeded`."""
+        if self.needs_limit is not None:
+            raise self.needs_limit
+        return self.bounds
 
     def checked(
         self, base: Token, quote: Token, given: Token, reference: Benchmark | None

@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from typing import TypeVar
 
 from msgspec.structs import asdict
 
@@ -17,6 +18,7 @@ from outcry.exchange.admission import SINCE
 from outcry.exchange.types.actions import Action, Together
 from outcry.exchange.types.faults import InsufficientFunds, MarketHalted
 from outcry.features.amm.client.faults import ResizingUnavailable
+from outcry.features.amm.client.limiting import limited_plan
 from outcry.features.amm.client.planning import (
     Pair,
     Planner,
@@ -51,6 +53,8 @@ from outcry.features.amm.types.responses import LiquidityPositionView
 from outcry.features.amm.types.terms import OWNER_POSITIONS_MAX
 from outcry.primitives.liquidity.arithmetic import PPM
 
+A = TypeVar("A", bound=Action)
+
 
 class AmmTrader(AmmViewer, TraderNamespace):
     """`trader.liquidity`: conversions, groups, positions and sponsorships."""
@@ -58,9 +62,10 @@ class AmmTrader(AmmViewer, TraderNamespace):
     async def convert(self, quote: Quote) -> Submission:
         """Execute a quoted conversion atomically.
 
-        Errors: E680 on execution if the slippage limit is exceeded.
+        Errors: `LimitNeeded` if the quote `needs_limit`; E680 on execution if the slippage limit is
+        exceeded.
         """
-        return await self._client.batch([quote.action])
+        return await self._client.batch([self._accepted(quote, quote.bounds)])
 
     async def pay(self, quote: Quote, to: bytes) -> Submission:
         """Execute a quoted conversion, and pay the proceeds to another account.
@@ -68,7 +73,15 @@ class AmmTrader(AmmViewer, TraderNamespace):
         The recipient gets the quote's exact output if it has one, and the entire output otherwise.
         """
         check_receiver(self._client.genesis, to, self._client.known_tokens)
-        return await self._client.batch([ConvertAndPay(**asdict(quote.action), to=to)])
+        action = ConvertAndPay(**asdict(quote.bounds), to=to)
+        return await self._client.batch([self._accepted(quote, action)])
+
+    def _accepted(self, quote: Quote, action: A) -> A:
+        """An action with the bounds of a quote, if they are trusted. Errors: `LimitNeeded`."""
+        if quote.needs_limit is not None:
+            self._client._limits.confirm(quote.needs_limit)
+        self._client._limits.note(action, quote.priced_at)
+        return action
 
     async def group(
         self, actions: Sequence[Action], *, borrow: Mapping[str, Amount] | None = None
@@ -98,12 +111,16 @@ class AmmTrader(AmmViewer, TraderNamespace):
         range_order: bool = False,
         cover: bool = False,
         slippage_percent: Amount = SLIPPAGE_PERCENT,
+        fair_price: Amount | None = None,
     ) -> PositionPlan:
         """Plan a liquidity position between the prices `low` and `high`, to pass to `add`.
 
         `deposit` gives the maximum amount of one or both tokens. If `swap` is true, which is the
         default for a single token, part of the deposit is first converted into the other token.
         `price` sets the price of an empty pool.
+
+        The swap and the deposit keep within 5% of the signed price, or of your own `fair_price`. If
+        there is neither, or the pool is further away, the plan `needs_limit` before you can add it.
 
         The plan contains the rounded `low` and `high`, the `price`, the `base` and `quote` amounts
         in units, the `swap`, a `price_check` against the reference price, and the `actions`
@@ -122,7 +139,7 @@ class AmmTrader(AmmViewer, TraderNamespace):
             is_range_order=range_order,
             wants_cover=cover,
         )
-        return plan_position(snapshot, request)
+        return await self._limited(plan_position(snapshot, request), request, fair_price or price)
 
     async def plan_increase(
         self,
@@ -131,6 +148,7 @@ class AmmTrader(AmmViewer, TraderNamespace):
         *,
         swap: bool | None = None,
         slippage_percent: Amount = SLIPPAGE_PERCENT,
+        fair_price: Amount | None = None,
     ) -> PositionPlan:
         """Plan to add to a position, which keeps its number, range and cover; pass it to `add`.
 
@@ -147,7 +165,8 @@ class AmmTrader(AmmViewer, TraderNamespace):
             is_range_order=False,
             wants_cover=False,
         )
-        return replace(plan_position(await self._snapshot(old.market), request), increases=position)
+        plan = plan_position(await self._snapshot(old.market), request)
+        return await self._limited(replace(plan, increases=position), request, fair_price)
 
     async def plan_move(
         self,
@@ -157,6 +176,7 @@ class AmmTrader(AmmViewer, TraderNamespace):
         *,
         swap: bool = True,
         slippage_percent: Amount = SLIPPAGE_PERCENT,
+        fair_price: Amount | None = None,
     ) -> PositionPlan:
         """Plan to close a position and reinvest its tokens and fees in a new price range.
 
@@ -178,7 +198,13 @@ class AmmTrader(AmmViewer, TraderNamespace):
             wants_cover=False,
             replaces=old,
         )
-        return Planner(snapshot, request).plan()
+        return await self._limited(Planner(snapshot, request).plan(), request, fair_price)
+
+    async def _limited(
+        self, plan: PositionPlan, request: PositionRequest, fair_price: Amount | None
+    ) -> PositionPlan:
+        own = None if fair_price is None else self._client.grid(plan.market).price(fair_price)
+        return await limited_plan(self._client, plan, own, request.slippage_ppm)
 
     async def add(self, plan: PositionPlan) -> Submission:
         """Add liquidity by sending a plan's actions in one envelope.
@@ -186,13 +212,17 @@ class AmmTrader(AmmViewer, TraderNamespace):
         If one action is rejected, the others still take effect.
 
         Errors: `InsufficientFunds` and `TooManyPositions`, which are checked up front to avoid
-        swapping for a deposit that would fail.
+        swapping for a deposit that would fail; `LimitNeeded` if the plan `needs_limit`.
         """
         if plan.swap is not None and plan.replaces is None:
             await self._check_funds(plan, plan.swap)
             if plan.increases is None and len(await self.positions()) >= OWNER_POSITIONS_MAX:
                 raise TooManyPositions(f"the account has {OWNER_POSITIONS_MAX} positions")
-        return await self._client.batch(plan.actions)
+        if plan.needs_limit is not None:
+            self._client._limits.confirm(plan.needs_limit)
+        actions = replace(plan, needs_limit=None).actions
+        self._client._limits.note(actions[-1], plan.priced_at)
+        return await self._client.batch(actions)
 
     async def remove(self, position: int, percent: Amount = 100) -> Submission:
         """Take a percentage of a position's tokens out, with all its earnings. 100 closes it.

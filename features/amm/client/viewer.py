@@ -12,6 +12,7 @@ from outcry.client.namespace import Namespace
 from outcry.client.prices.benchmarks import market_pair, read_reference, whole
 from outcry.exchange.types.genesis import Market, Token, rates
 from outcry.features.amm.client.faults import NoRoute
+from outcry.features.amm.client.limiting import limited_quote, with_own_limit
 from outcry.features.amm.client.offers import is_possible
 from outcry.features.amm.client.performance import Performance
 from outcry.features.amm.client.prices import bound_text
@@ -95,11 +96,16 @@ class AmmViewer(Namespace):
         exact_output: bool = False,
         slippage_percent: Amount = SLIPPAGE_PERCENT,
         via: Sequence[str] = (),
+        limit: Amount | None = None,
     ) -> Quote:
         """Quote the best conversion from the token `give` to the token `get`.
 
         `amount` is the input, or the output if `exact_output` is true. To choose the route
         yourself, list its markets in `via`.
+
+        `limit` is the least amount to get, or with `exact_output` the most to give. Without it, the
+        conversion is bounded at 5% from the signed price, or at a larger `slippage_percent`. If
+        there is no such price, or the quote is worse, it `needs_limit` before you can send it.
 
         The quote contains the `legs`, the amounts `given` and `got` in units, the price impact
         `impact_ppm`, a `price_check` against the reference price, and an `action` that you can use
@@ -111,6 +117,7 @@ class AmmViewer(Namespace):
         fixed = got if exact_output else given
         units = amounts.units(amount, fixed)
         slippage_ppm = amounts.ppm_or_zero(slippage_percent, SLIPPAGE_PPM_MAX)
+        own = None if limit is None else amounts.units(limit, given if exact_output else got)
         if first == last and not via:
             raise InvalidRoute(f"both tokens are {got.symbol}; name two different ones")
         markets = self._client._known.spot_markets()
@@ -131,6 +138,10 @@ class AmmViewer(Namespace):
             raise NoRoute(
                 f"{refusal}: that is {why}; try {amounts.text(other, fixed)} {fixed.symbol}"
             )
+        if own is None:
+            quote = await limited_quote(self._client, quote, slippage_ppm)
+        else:
+            quote = with_own_limit(quote, own)
         if first == last:
             return quote
         is_cheaper = whole(quote.given, given) > whole(quote.got, got)

@@ -9,7 +9,7 @@ import typer
 from outcry.cli.connect import as_trader, open_wallet, send
 from outcry.cli.option_groups import App, OwnerSendOptions
 from outcry.cli.output import instant, print_json, say, waiting_may_end
-from outcry.features.amm.cli.previews import Fields, money, money_text
+from outcry.features.amm.cli.previews import FairPriceOption, Fields, money, money_text
 from outcry.features.funds.cli.previews import (
     Confirmation,
     FundArgument,
@@ -40,6 +40,7 @@ def buy(
         typer.Option("--level", help="Pay from your account, in a batch of 10, 50 or 100 owners."),
     ] = None,
     slippage: SlippageOption = "1",
+    fair_price: FairPriceOption = None,
 ) -> None:
     """Buy shares with private notes of both tokens, or in a queue.
 
@@ -49,7 +50,13 @@ def buy(
 
     async def from_notes(shielded: "ShieldedWallet", approve: Confirmation) -> "TradedShares":
         return await shielded.buy_shares(
-            fund, amount, token, slippage_percent=slippage, fee_max=options.fee_max, approve=approve
+            fund,
+            amount,
+            token,
+            slippage_percent=slippage,
+            fee_max=options.fee_max,
+            approve=approve,
+            fair_price=fair_price,
         )
 
     if level is None:
@@ -67,6 +74,7 @@ def buy(
                 slippage_percent=slippage,
                 approve=approve,
                 progress=line,
+                fair_price=fair_price,
             )
         result = {"fund": fund, "shares": joined.shares, "begun_ms": joined.begun_ms}
         return approve.fields | result | {"ticket": joined.ticket and joined.ticket.ticket}

@@ -12,6 +12,7 @@ from outcry.features.funds.client.previews import (
     FundApproval,
     FundPreview,
     PurchaseRequest,
+    check_offer,
     check_shares,
     purchase_warnings,
     tokens_of,
@@ -63,20 +64,26 @@ class ShareBuyer(Shareholder):
         slippage_percent: Amount = SLIPPAGE_PERCENT,
         fee_max: Amount | None = None,
         approve: FundApproval | None = None,
+        fair_price: Amount | None = None,
     ) -> TradedShares:
         """Buy a standard number of fund shares, paying with notes of both of the fund's tokens.
 
         If you pass `token`, this buys the largest standard size that is worth at most `amount` of
         that token. "all" buys the largest size that you can pay. `fee_max` is in the quote token.
 
+        The pool must be within 5% of the signed price, or of your own `fair_price`. No price of a
+        share is signed, so only a development chain takes a number of shares without `token`.
+
         Before anything is sent, `approve` is called with a `FundPreview` of the `amounts`, `fees`,
         `score` and `warnings`, and can raise an exception to abort. Like `pay`, this call is safe
         to retry.
 
         Errors: any error from `pay`; `UnknownFund`, `SharesNotStandard`, `FundUnavailable`,
-        `DepositTooSmall`, `PurchaseThroughVault`; E969 if the slippage limit is exceeded.
+        `DepositTooSmall`, `PurchaseThroughVault`, `LimitNeeded`; E969 if the slippage limit is
+        exceeded.
         """
         request = PurchaseRequest.read(self._viewer, fund, amount, token, slippage_percent)
+        request = request._replace(fair_price=fair_price)
         if self._carrying is not None and self._carrying._is_insisting:
             raise PurchaseThroughVault("a purchase from notes is too long for the vault")
         async with self._noting(_Purchase, f"purchase {request.subject}") as begun:
@@ -92,6 +99,7 @@ class ShareBuyer(Shareholder):
                 approve(
                     await self._preview_purchase(request, view, shares, offer, fees, begun.step)
                 )
+            await check_offer(self._viewer, self._wallet, request, view, offer)
             while not (bought := await self._bought(begun)):
                 plans = (await self._plan_purchase(request, view, offer, fees, begun.step)).plans
                 if merges := [side for side, one in enumerate(plans) if one.proofs > 1]:

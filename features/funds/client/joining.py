@@ -8,6 +8,7 @@ from outcry.features.funds.client.previews import (
     FundApproval,
     FundPreview,
     PurchaseRequest,
+    check_offer,
     check_shares,
     purchase_warnings,
     tokens_of,
@@ -65,8 +66,9 @@ class QueueJoiner(Shareholder):
             await _check(trader, request, fund, action, fees, funds)
             if approve is not None:
                 approve(await self._preview(fund, action, fees))
-                if joined := await self._joined(trader, begun):  # while the user was deciding
-                    return joined
+            await check_offer(trader, trader.wallet, request, fund, offer)
+            if joined := await self._joined(trader, begun):  # while the user was deciding
+                return joined
             await trader._terms.require(fund_sheet(trader, fund))
             async with self._holdings.newest():
                 await self._prover.require()

@@ -2,25 +2,32 @@
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from fractions import Fraction
 from typing import Final, NamedTuple, Self
 
 from outcry.client import amounts
 from outcry.client.amounts import Amount
-from outcry.client.faults import AmountOffGrid
+from outcry.client.faults import AmountOffGrid, LimitNeeded
 from outcry.client.genesis import find_token
+from outcry.client.pinning.network import NetworkPin
 from outcry.client.prices.benchmarks import read_reference
+from outcry.client.prices.limits import ROOM_PPM, lacking
 from outcry.client.prices.price_check import PriceCheck
 from outcry.client.viewer import Viewer
+from outcry.client.wallet import Wallet
+from outcry.exchange.types.genesis import PPM
+from outcry.features.amm.client.limiting import pool_price_needed
 from outcry.features.amm.client.prices import check_liquidity
 from outcry.features.amm.client.viewer import SLIPPAGE_PPM_MAX
 from outcry.features.amm.types.errors import DepositTooSmall
 from outcry.features.amm.types.terms import DEPOSIT_SIZES_MIN
 from outcry.features.funds.client.sizes import read_standard
-from outcry.features.funds.lib.planning import offer_for, shares_for, standard_sizes
+from outcry.features.funds.lib.planning import offer_for, shares_for, standard_sizes, worth
 from outcry.features.funds.lib.score import PrivacyScore
 from outcry.features.funds.types.assets import Pair
 from outcry.features.funds.types.errors import FundUnavailable
 from outcry.features.funds.types.responses import FundView
+from outcry.primitives.liquidity.arithmetic import QUOTE
 from outcry.primitives.text.numerals import is_all
 
 IDLE_PPM_MAX: Final = 100_000  # of a fund's value; more: a warning
@@ -55,13 +62,14 @@ FundApproval = Callable[[FundPreview], None]
 class PurchaseRequest(NamedTuple):
     """A request for `units` of shares, or for shares that are worth `units` of a `token`.
 
-    For "all", `units` is None.
+    For "all", `units` is None. `fair_price` is the buyer's own price for the fund's market.
     """
 
     fund: int
     units: int | None
     token: int | None
     slippage_ppm: int
+    fair_price: Amount | None = None
 
     @classmethod
     def read(
@@ -134,6 +142,42 @@ def _is_large_enough(fund: FundView, shares: int) -> bool:
         fund.assets().cost(shares), (fund.base_size_units, fund.quote_size_units), strict=True
     )
     return shares > 0 and sum(units // max(1, size) for units, size in sizes) >= DEPOSIT_SIZES_MIN
+
+
+async def check_offer(
+    viewer: Viewer, wallet: Wallet | None, request: PurchaseRequest, fund: FundView, offer: Pair
+) -> None:
+    """Check that no node has chosen what a purchase may pay. Errors: `LimitNeeded`.
+
+    No proof shows what a share is worth. So the buyer names an amount, and the pool has to be near
+    a trusted price, which gives the offer that value.
+    """
+    limits, grid, root = viewer._limits, viewer.grid(fund.market), fund.assets().root
+    if (
+        request.token is None
+        and request.units is not None
+        and not await _is_development(viewer, wallet)
+    ):
+        amount = amounts.text(worth(root, offer, QUOTE), grid.quote)
+        base, symbol = amounts.text(offer[0], grid.base), grid.quote.symbol
+        terms = f"pay at most {base} {grid.base.symbol} and {grid.money_text(offer[1])}"
+        own_amount = f'amount="{amount}", token="{symbol}"', f"{amount} {symbol} as the amount"
+        limits.confirm(LimitNeeded(lacking(f"shares of fund {fund.fund}"), terms, *own_amount))
+        return
+    own = None if request.fair_price is None else grid.price(request.fair_price)
+    trusted, market = await limits.trusted_price(grid.market, own), viewer._known[grid.market]
+    price = Fraction(root**2 * market.lot_units, market.tick_units << 192)
+    room_ppm = max(ROOM_PPM, request.slippage_ppm)
+    if trusted is None or abs(price - trusted.price) * PPM > trusted.price * room_ppm > 0:
+        reason = lacking(grid.symbol, trusted, room_ppm)
+        limits.confirm(pool_price_needed(reason, grid, max(1, round(price))))
+
+
+async def _is_development(viewer: Viewer, wallet: Wallet | None) -> bool:
+    """Whether the chain is for development. A viewer does not know, but a wallet may."""
+    if await viewer._limits.is_development():
+        return True
+    return wallet is not None and await NetworkPin(wallet, viewer.genesis).is_development()
 
 
 async def check_shares(viewer: Viewer, fund: FundView, shares: int) -> PriceCheck | None:

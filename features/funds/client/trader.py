@@ -30,6 +30,7 @@ class FundsTrader(FundsViewer, TraderNamespace):
         slippage_percent: Amount = SLIPPAGE_PERCENT,
         approve: FundApproval | None = None,
         progress: Stages = silent,
+        fair_price: Amount | None = None,
     ) -> JoinedQueue:
         """Join a queue to buy fund shares with the account's balance.
 
@@ -38,7 +39,8 @@ class FundsTrader(FundsViewer, TraderNamespace):
         call is interrupted, repeating it finds the existing ticket or its shares.
 
         Errors: `UnknownFund`, `SharesNotStandard`, `FundUnavailable`, `DepositTooSmall`,
-        `TicketRefused`, `ShieldedForOther`; any error from `notes.keep_keys` or `confirm`.
+        `TicketRefused`, `ShieldedForOther`, `LimitNeeded`; any error from `notes.keep_keys` or
+        `confirm`.
         """
         from outcry.features.funds.client.joining import QueueJoiner
         from outcry.features.funds.client.previews import PurchaseRequest
@@ -46,7 +48,7 @@ class FundsTrader(FundsViewer, TraderNamespace):
         trader = self._client
         request = PurchaseRequest.read(trader, fund, amount, token, slippage_percent)
         joiner = QueueJoiner(trader, trader._nodes, trader.wallet, None, progress)
-        return await joiner.join(trader, request, level, approve)
+        return await joiner.join(trader, request._replace(fair_price=fair_price), level, approve)
 
     async def tickets(self) -> list[QueueTicketView]:
         """Return the account's waiting tickets, oldest first."""

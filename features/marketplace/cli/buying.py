@@ -46,7 +46,8 @@ class BuyOptions(AskingOptions):
         str, Option(metavar="PERCENT", help="How far that token may fall before execution.")
     ] = "0.5"
     max_total: Annotated[
-        str | None, Option(help="Refuse if it can cost more, in the token that you pay with.")
+        str | None,
+        Option("--max-total", "--limit", help="Pay at most so much of the token of --pay-with."),
     ] = None
     another: Annotated[
         bool, Option("--another", help="Buy although you have an open purchase of this listing.")
@@ -126,9 +127,10 @@ async def _quote(trader: "Trader", number: int, options: BuyOptions) -> "Purchas
         arbiter=None if options.arbiter is None else await address_of(trader, options.arbiter),
         pay_with=options.pay_with,
         slippage_percent=options.slippage,
+        limit=options.max_total,
     )
     if options.max_total is not None and options.pay_with is not None:
-        most = quote.conversion.action.give if quote.conversion else quote.total
+        most = quote.conversion.given if quote.conversion else quote.total
         if most > amounts.units(options.max_total, trader.known_tokens.find(options.pay_with)[1]):
             cost = trader.marketplace.money_text(most, options.pay_with)
             raise ListingChanged(f"it can cost {cost}, which is above --max-total")

@@ -84,12 +84,14 @@ class BuyingMethods(ShopSender):
         arbiter: bytes | None = None,
         pay_with: str | None = None,
         slippage_percent: Amount = SLIPPAGE_PERCENT,
+        limit: Amount | None = None,
     ) -> PurchaseQuote:
         """Quote the `total` price of a purchase, in units.
 
-        If you `pay_with` another token, the quote includes the `conversion`. Select `variant` and
-        `shipping` by name, or by position, such as "1". `arbiter` must be one of the listing's
-        arbiters. If you omit it, an arbiter is drawn at random in the event of a dispute.
+        If you `pay_with` another token, the quote includes the `conversion`, which gives at most
+        `limit`; see `liquidity.quote`. Select `variant` and `shipping` by name, or by position,
+        such as "1". `arbiter` must be one of the listing's arbiters. If you omit it, an arbiter is
+        drawn at random in the event of a dispute.
 
         Errors: `UnknownListing`, `PurchaseRefused`, `OutOfStock`, `NoRoute`.
         """
@@ -111,7 +113,7 @@ class BuyingMethods(ShopSender):
         if pay_with is not None and await self._token(pay_with) != token:
             exchange = amounts.text(total, token), pay_with, view.token
             conversion = await self._client.liquidity.quote(
-                *exchange, exact_output=True, slippage_percent=slippage_percent
+                *exchange, exact_output=True, slippage_percent=slippage_percent, limit=limit
             )
         return PurchaseQuote(found, item, option, quantity, total, named, conversion)
 
@@ -138,6 +140,8 @@ class BuyingMethods(ShopSender):
         order = OrderNote(self._public, address, message)
         note = await self._upload_note(order, bytes.fromhex(quote.listing.document.seller_key[2:]))
         action, status = self._action(quote, note), await self._client.status()
+        if quote.conversion is not None:
+            self._client.liquidity._accepted(quote.conversion, action)
         if not another:
             await self._check_first(view.number, wanted, status.height)
         pending = note.cid, status.time_ms, status.height + PENDING_BLOCKS
@@ -154,7 +158,7 @@ class BuyingMethods(ShopSender):
         return await self._shown(find, "the purchase is paid")
 
     def _action(self, quote: PurchaseQuote, note: FileToLease) -> BuyItem:
-        view, convert = quote.listing.view, quote.conversion.action if quote.conversion else None
+        view, convert = quote.listing.view, quote.conversion.bounds if quote.conversion else None
         return BuyItem(
             listing=view.number,
             revision=view.revision,

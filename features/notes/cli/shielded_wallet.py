@@ -18,7 +18,7 @@ from outcry.cli.connect import (
     speaks_through_vault,
 )
 from outcry.cli.option_groups import OwnerOptions
-from outcry.cli.output import LINE_S, say, waiting_may_end
+from outcry.cli.output import LINE_S, confirm_limit, say, waiting_may_end
 
 if TYPE_CHECKING:
     from outcry.client import Viewer, Wallet
@@ -193,6 +193,7 @@ def with_sending_wallet(
 
     async def sending() -> T:
         async with open_trader(node, wallet) if own else open_viewer(node) as viewer:
+            viewer._limits.confirm = confirm_limit
             with status_line() as line:
                 shielded = viewer.notes.wallet(wallet, keys=options.keys, progress=line)
                 return await work(viewer, shielded.through_account() if own else shielded, line)

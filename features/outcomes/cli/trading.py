@@ -103,6 +103,8 @@ def _place(
     async def work(trader: "Trader") -> Fields:
         outcomes, chosen = trader.outcomes, chosen_lifetime(lifetime)
         count = await _free(trader, market, answer) if side == "sell" and is_all(size) else size
+        if options.dry_run:
+            trader._limits.confirm = lambda _: None  # nothing is signed
         order = await outcomes.order(market, side, answer, count, price, lifetime=chosen)
         ticket = await outcomes.ticket(order)
         if side == "sell" and options.dry_run:  # otherwise the exchange checks it

@@ -2,7 +2,8 @@
 
 from typing import Final, NamedTuple
 
-from outcry.client.faults import ClientFault
+from outcry.client.faults import ClientFault, LimitNeeded
+from outcry.client.prices.limits import lacking, price_needed
 from outcry.exchange.types.actions import Lifetime, Side
 from outcry.exchange.types.genesis import PPM
 from outcry.features.outcomes.types.actions import (
@@ -14,6 +15,7 @@ from outcry.features.outcomes.types.actions import (
 from outcry.features.outcomes.types.responses import OutcomeTermsView, OutcomeView
 
 SLIPPAGE_TICKS_MAX: Final = 2  # beyond the best offer; the rest of an order without a price ends
+FROM_LAST_TICKS_MAX: Final = 25  # beyond the last trade; likewise
 
 
 class NoOutcomeOffer(ClientFault, code="E346"):
@@ -58,6 +60,13 @@ def protected_price(market: OutcomeView, side: Side, answer: OutcomeAnswer) -> i
     if best is None:
         verb = "offers" if side is Side.BUY else "bids for"
         raise NoOutcomeOffer(f"nobody {verb} {answer.title()} in outcome market {market.outcome}")
+    last = best if market.last is None else ticks_of(answer, market.last)
     if side is Side.BUY:
-        return min(best + SLIPPAGE_TICKS_MAX, CONTRACT_TICKS - 1)
-    return max(best - SLIPPAGE_TICKS_MAX, 1)
+        return min(best + SLIPPAGE_TICKS_MAX, last + FROM_LAST_TICKS_MAX, CONTRACT_TICKS - 1)
+    return max(best - SLIPPAGE_TICKS_MAX, last - FROM_LAST_TICKS_MAX, 1)
+
+
+def limit_needed(outcome: int, side: Side, answer: OutcomeAnswer, ticks: int) -> LimitNeeded:
+    """Ask for the trader's own price in place of the `protected_price`."""
+    price = f"{ticks / CONTRACT_TICKS:.2f}"
+    return price_needed(lacking(f"outcome market {outcome}"), side, answer.title(), price)

@@ -10,7 +10,7 @@ from outcry.client.namespace import Namespace
 from outcry.exchange.types.actions import Lifetime, Side
 from outcry.exchange.types.genesis import margin_token
 from outcry.features.outcomes.client.terms import outcome_sheet
-from outcry.features.outcomes.client.tickets import OutcomeTicket, protected_price
+from outcry.features.outcomes.client.tickets import OutcomeTicket, limit_needed, protected_price
 from outcry.features.outcomes.client.values import answer_of, contracts_of, price_ticks
 from outcry.features.outcomes.types import queries
 from outcry.features.outcomes.types.actions import PlaceOutcome
@@ -98,13 +98,17 @@ class OutcomesViewer(Namespace):
     ) -> PlaceOutcome:
         """Build an order on the answer "yes" or "no", at a price such as "0.40".
 
-        Without a price, its limit is 0.02 beyond the best offer, and by default it does not rest.
+        No price of an outcome is signed, so you can omit `price` only on a development chain. The
+        limit is then 0.02 beyond the best offer, and by default the order does not rest.
 
-        Errors: `AmountOffGrid`; without a price, also `NoOutcomeOffer` and `OutcomeClosed`.
+        Errors: `AmountOffGrid`; without a price, also `LimitNeeded`, `NoOutcomeOffer` and
+        `OutcomeClosed`.
         """
         way, contracts = (side_of(side), answer_of(answer)), contracts_of(size)
         if price is None:
             ticks = protected_price(await self._open_market(outcome), *way)
+            if not await self._client._limits.is_development():
+                self._client._limits.confirm(limit_needed(outcome, *way, ticks))
             return PlaceOutcome(outcome, *way, ticks, contracts, lifetime or Lifetime.IOC)
         return PlaceOutcome(outcome, *way, price_ticks(price), contracts, lifetime or Lifetime.GTC)
 

@@ -188,7 +188,7 @@ def test_a_better_price_in_a_new_market_stops_no_conversion(connect, opener):
     trader = connect()
 
     def route():
-        return trader.liquidity.quote(8, "USD", "XOM", exact_output=True).action.markets
+        return trader.liquidity.quote(8, "USD", "XOM", exact_output=True).bounds.markets
 
     assert route() == [0]
     trader.accept_terms(MARKET)

@@ -41,18 +41,18 @@ def test_a_payment_goes_through_two_markets_and_arrives_exactly(run, connect):
 
 
 @pytest.mark.long
-def test_a_large_price_impact_needs_a_yes(run, trader):
+def test_a_large_price_impact_needs_a_limit(run, trader):
     provide(trader, 0, "inf", {"XOM": 100, "USD": 100})
-    assert "add --yes" in run("convert 50 USD XOM", code=2)
+    assert "--limit 33.02" in run("convert 50 USD XOM --yes", code=1)
     assert free(trader)["USD"] == pytest.approx(4_900 * USD)
-    assert "price impact  33." in run("convert 50 USD XOM --yes")
+    assert "price impact  33." in run("convert 50 USD XOM --limit 33")
 
 
 @pytest.mark.long
 def test_the_loss_against_holding_is_shown_in_either_token(run, trader, connect):
     """If a price quadruples, liquidity over all prices is worth a fifth less than its deposit."""
     provide(trader, 0, "inf", {"XOM": 100, "USD": 100})
-    convert(connect(), "49.9", "USD", "XOM", exact_output=True)  # 50 with the fee
+    convert(connect(), "49.9", "USD", "XOM", exact_output=True, limit=110)  # 50 with the fee
     for token, price in (("USD", 1), ("XOM", 4)):
         [row] = json.loads(run(f"liquidity list --in {token} --json"))["positions"]
         figures = [float(row[name]) * price for name in ("value", "loss", "fees", "gain")]

@@ -16,7 +16,7 @@ def named(refusal):
     return re.search(r"next: try ([^,\n]+)", refusal)[1]
 
 
-def test_nothing_goes_into_a_pool_far_from_the_index_without_a_yes(run, trader):
+def test_nothing_goes_into_a_pool_far_from_the_index_without_a_limit(run, trader):
     run("market open ETH-USD --price-step 0.1 --size-step 0.00001")
     run("liquidity add ETH-USD 30 40 --amount 20 USD")
     before = free(trader)
@@ -28,7 +28,7 @@ def test_nothing_goes_into_a_pool_far_from_the_index_without_a_yes(run, trader):
         warning = r"warning: \S+ USD per ETH is \S+ below the index price .* lose about (\S+) USD"
         told = re.search(warning, run(f"{line} --dry-run"))[1]
         assert float(told) == pytest.approx(loss, rel=0.01)
-        assert "add --yes" in run(line, code=2)
+        assert "E525" in run(f"{line} --yes", code=1)
     assert free(trader) == before
 
     run("liquidity remove ETH-USD all")
@@ -59,13 +59,14 @@ def test_offers_and_orders_get_the_same_warning(run, trader, connect, outcry):
 @pytest.mark.parametrize("amount", ["all", "0.000001"])
 def test_the_amount_that_a_refused_conversion_names_is_converted(run, amount):
     run(ADD)
-    assert "converted" in run(f"convert {named(run(f'convert {amount} USD XOM', 1))} XOM --yes")
+    instead = named(run(f"convert {amount} USD XOM", 1))
+    assert "converted" in run(f"convert {instead} XOM --limit 0.000001")
 
 
 @pytest.mark.parametrize("amount", ["1 USD", "1 USD --amount 2 XOM", "all USD"])
 def test_the_amount_that_a_refused_deposit_names_is_deposited(run, amount):
     run(ADD)
-    add = "liquidity add XOM-USD 0.5 2 --yes --amount"
+    add = "liquidity add XOM-USD 0.5 2 --slippage 50 --amount"
     instead = named(run(f"{add} {amount}", 1)).replace("and", "--amount")
     assert "is open" in run(f"{add} {instead}")
 

@@ -7,6 +7,7 @@ import pytest
 import trio
 
 from outcry.client import RefusedByNode, Trader, Wallet, aio
+from outcry.client.prices import signed
 from outcry.client.transport.http import Nodes
 from outcry.devnet.live.pools import fill_pools
 from outcry.exchange.types.faults import InsufficientFunds, MalformedEnvelope
@@ -69,7 +70,7 @@ def test_the_first_price_is_the_market_s_before_that_of_the_amounts(connect):
 
     assert (price(), price(price="1.5")) == ("2", "1.5")
     other.confirm(other.sell(MARKET, 2, 3))
-    trader.confirm(trader.buy(MARKET, 1))
+    trader.confirm(trader.buy(MARKET, 1, 3))
     assert price() == "3"
     other.confirm(other.buy(MARKET, 1, "2.9"))
     assert price() == "2.95"
@@ -81,7 +82,7 @@ def test_a_pool_that_the_book_has_left_behind_takes_a_position_at_the_book_s_pri
     provide(trader, deposit={"XOM": 100, "USD": 100})
     other.confirm(other.buy(MARKET, 500, "1.99"))
     other.confirm(other.sell(MARKET, 500, "2.01"))
-    assert provide(trader, "1.8", "2.2").in_range
+    assert provide(trader, "1.8", "2.2", fair_price=2).in_range
 
 
 def test_what_cannot_work_is_refused_before_it_is_sent(connect):
@@ -125,7 +126,7 @@ def test_without_a_bond_a_removal_travels_open_and_a_conversion_not_at_all(conne
     trader = connect(XOM=100)
     position = provide(trader, 2, 3, {"XOM": 100})
     with pytest.raises(RefusedByNode):
-        trader.liquidity.convert(trader.liquidity.quote(5, "USD", "XOM"))
+        trader.liquidity.convert(trader.liquidity.quote(5, "USD", "XOM", limit=2))
     trader.confirm(trader.liquidity.remove(position.position))
 
 
@@ -142,6 +143,8 @@ async def test_requests_for_a_quote_show_neither_amount_nor_direction(outcry_nod
         for _ in range(2):
             await fill_pools(trader, pytest.fail)
         assert [pool.positions for pool in await trader.liquidity.pools()] == [3, 3, 3]
+        monkeypatch.setattr(signed, "MARKS_AGE_S_MAX", 600)
+        await trader.worst_price(MARKET, "buy")  # one proof has all marks
         monkeypatch.setattr(Nodes, "ask", noting)
         await trader.liquidity.quote("0.01", "BTC", "ETH")
         quote = await trader.liquidity.quote("0.002", "ETH", "BTC", exact_output=True)
@@ -198,7 +201,7 @@ async def test_a_conversion_pays_a_provider_on_real_validators(outcry_clusters):
                 await trader.confirm(await trader.authorize())
             plan = await alice.liquidity.plan(MARKET, 1, 2, {"XOM": 150})
             await alice.confirm(await alice.liquidity.add(plan))
-            quote = await bob.liquidity.quote(100, "USD", "XOM", slippage_percent=0)
+            quote = await bob.liquidity.quote(100, "USD", "XOM", slippage_percent=0, limit=80)
             await bob.confirm(await bob.liquidity.convert(quote))
             assert (await bob.account(bob.address)).free(0) == quote.got
             [position] = await alice.liquidity.positions()
