@@ -25,6 +25,7 @@ def admit(scene, symbol, mode, options=""):
     alice.confirm(alice.tokens.propose(symbol, contract))
     number = journey.tried(alice)[symbol].number
     scene.run(f"vote token {number} 0x{contract.hex()} --size 0.01 {options} --wallet operator")
+    alice.accept_terms(symbol)  # its contract tells no symbol, so the chain cannot confirm it
     journey.deposit_link(alice, evm, "50", symbol)
     alice.chain.send(contract, calldata("behave(uint256)", mode), "behave")
 
