@@ -114,8 +114,9 @@ def test_a_trader_follows_the_successor_although_the_command_is_killed(networks,
 
 
 def test_move_all_frees_nothing_until_the_successor_answers(networks, run, monkeypatch):
-    async def named(_viewer):  # a vote would change the network of the other tests
+    async def named(old):  # a vote would change the network of the other tests
         genesis = networks.new.bank.genesis
+        old._pin.accept(successor=genesis.network_id())
         return Moving(genesis.network_id(), genesis.vault, networks.new.url, 0)
 
     monkeypatch.setattr(moving, "successor", named)

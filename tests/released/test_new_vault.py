@@ -5,10 +5,8 @@ from decimal import Decimal
 from pathlib import Path
 
 import pytest
-import trio
 
-from outcry.client import Trader as AsyncTrader
-from outcry.client import Wallet, moving
+from outcry.client import Wallet
 from outcry.client.synchronous import Trader
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.creation import DOLLAR_TOKEN, STAKE, STAKE_TOKEN
@@ -68,16 +66,6 @@ def free(run, wallet, *options):
     return {row["token"]: amount for row in rows if (amount := Decimal(row["free"]))}
 
 
-def wait_until_final(state, wallet):
-    """Until a rollup block names the successor. The old vault has no window."""
-
-    async def named():
-        async with AsyncTrader.connect(state.nodes[0].api, wallet, evm=state.evm) as trader:
-            return await moving.successor(trader)
-
-    wait_until(lambda: trio.run(named))
-
-
 def move_and_withdraw(run, wallet, new):
     """Move with an open order. The new vault then pays a withdrawal long before it is final."""
     before = free(run, wallet)
@@ -114,7 +102,7 @@ def test_one_trader_moves_to_the_third_vault_and_others_exit(run, tmp_path, monk
             for voter in voters:
                 run("vote", "move", new.url, "--genesis", "genesis.json", wallet=voter)
             assert "outcry move" in run("status")
-            wait_until_final(state, carol)
+            run("withdraw", "5", "USD", wallet=carol)  # its rollup block names the successor
             move_and_withdraw(run, carol, new)
 
             stayed = free(run, bob)["USD"]  # nobody offers to close his stored positions
