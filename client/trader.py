@@ -122,6 +122,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
         self._renewal = Renewal()
         self._joiner = None
         self._unconfirmed = Unconfirmed(wallet)
+        self._on_signed: Callable[[Sequence[Action], bytes], None] | None = None
 
     @classmethod
     @asynccontextmanager
@@ -467,6 +468,20 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
             self.address, actions, lifetime_blocks, self._send_envelope
         )
 
+    def noting(self, on_signed: Callable[[Sequence[Action], bytes], None]) -> Self:
+        """Return a trader whose `batch` gives `on_signed` each envelope before it is sent.
+
+        This is for programs that keep their own records instead of using `once`. `on_signed` gets
+        the actions, also those of joined calls, and the signed bytes. If it raises, they stay here.
+        """
+        other = copy(self)
+        other._on_signed = on_signed
+        return other
+
+    async def batch_with_nonce(self, actions: Sequence[Action], nonce: int) -> Submission:
+        """Like `batch`, but with the nonce of an earlier envelope, so at most one is executed."""
+        return await self._submit(await self._prepared(actions), LIFETIME_BLOCKS, nonce)
+
     async def _prepared(self, actions: Sequence[Action]) -> Sequence[Action]:
         await self._terms.check(actions)  # before a limit is shown in them, or calls are joined
         return await self._limits.limited(actions)
@@ -475,8 +490,13 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
         self, actions: Sequence[Action], lifetime_blocks: int, refused: bytes = b""
     ) -> Submission:
         earlier = self._submitter.lately.find(refused)
-        intent = Intent(self._submitter, tuple(actions), lifetime_blocks)
-        intent.nonce = None if earlier is None else earlier.nonce
+        return await self._submit(actions, lifetime_blocks, earlier.nonce if earlier else None)
+
+    async def _submit(
+        self, actions: Sequence[Action], lifetime_blocks: int, nonce: int | None
+    ) -> Submission:
+        intent = Intent(self._submitter, tuple(actions), lifetime_blocks, nonce)
+        intent.on_signed = self._on_signed and partial(self._on_signed, actions)
         return await self._renewing(partial(self._submitter.submit, intent))
 
     async def _bond_witnesses(self, account: bytes) -> set[str]:
