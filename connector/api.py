@@ -9,7 +9,8 @@ r"""Declares endpoints and streams. A handler's keyword arguments are its parame
     async def trades(context: Context, send: Send, *, symbol: Symbol) -> None: ...
 
 `start_time` is Binance's `startTime`, and `type_` its `type`. Values are converted as annotated,
-and a request with any other parameter is refused.
+and a request with any other parameter is refused. If a handler has a second positional argument
+`stamp`, it gets the request's `Stamp`.
 """
 
 import inspect
@@ -19,6 +20,7 @@ from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from enum import Enum, auto
 from functools import partial
+from hashlib import sha256
 from typing import Annotated, Any, TypeVar, get_args, get_origin, get_type_hints
 
 import msgspec
@@ -57,6 +59,28 @@ class Context:
         self.trader = trader
         self.is_futures = is_futures
         self.symbols = Symbols(trader, is_futures=is_futures)
+
+
+@dataclass(frozen=True, slots=True)
+class Stamp:
+    """The `id` that only repetitions of a signed request share, and the end of its `recvWindow`."""
+
+    id: str
+    until_ms: float
+
+    def check_time(self) -> None:
+        """Refuse a request that has had to wait for longer than it allows. Errors: `ApiError`."""
+        if now_ms() > self.until_ms:
+            raise ApiError(Code.BAD_TIMESTAMP)
+
+    def of_item(self, index: int) -> "Stamp":
+        """Return the stamp of one item in a batch."""
+        return Stamp(digest_of(self.id, index), self.until_ms)
+
+
+def digest_of(*parts: object) -> str:
+    """Return 32 hex digits that stand for these values."""
+    return sha256(msgspec.json.encode(parts, order="sorted")).hexdigest()[:32]
 
 
 class Security(Enum):
@@ -120,6 +144,7 @@ class Handler:
         self.function = function
         self.security = security
         self.parameters = Parameters(function)
+        self.takes_stamp = "stamp" in inspect.signature(function).parameters
 
 
 class Api:

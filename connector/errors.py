@@ -2,11 +2,13 @@
 
 from enum import Enum
 
-from outcry.client.faults import AmountOffGrid, NotSent, RefusedByNode
+from outcry.client.faults import AmountOffGrid, LimitNeeded, NotSent, RefusedByNode
+from outcry.client.terms.faults import TermsContradicted, TermsUnconfirmed
 from outcry.client.transport.http import BUSY
 from outcry.primitives.faults import Fault
 
-_SERVER_ERRORS = 500
+SERVER_ERRORS = 500  # and higher HTTP statuses
+_IF_NO_LIMIT = "send a limit order, or start the connector with --price-range MARKET=LOW..HIGH"
 
 
 class Code(Enum):
@@ -24,6 +26,7 @@ class Code(Enum):
     )
     BAD_PRICE = -1013, "Filter failure: PRICE_FILTER"
     BAD_SIZE = -1013, "Filter failure: LOT_SIZE"
+    TOO_SMALL = -1013, "Filter failure: MIN_NOTIONAL"
     TOO_MANY_ORDERS = -1013, "Filter failure: MAX_NUM_ORDERS"
     TOO_MANY_STOPS = -1013, "Filter failure: MAX_NUM_ALGO_ORDERS"
     UNSUPPORTED = -1020, "This operation is not supported."
@@ -139,7 +142,11 @@ def translate(fault: Fault, *, is_futures: bool, usual: Code = Code.BAD_PARAMETE
         return ApiError(code)
     if isinstance(fault, NotSent):
         return ApiError(Code.TOO_MANY_REQUESTS)
-    is_refusal = isinstance(fault, RefusedByNode) and fault.status < _SERVER_ERRORS
+    if isinstance(fault, LimitNeeded):
+        return ApiError(usual, f"{fault.code}: {fault.reason}; {_IF_NO_LIMIT}")
+    if isinstance(fault, TermsUnconfirmed | TermsContradicted):
+        return ApiError(usual, f"{fault.code}: {fault.sentence}; {fault.advice}")
+    is_refusal = isinstance(fault, RefusedByNode) and fault.status < SERVER_ERRORS
     if is_refusal or isinstance(fault, AmountOffGrid):
         return ApiError(usual, f"{fault.code}: {fault}")
     return ApiError(Code.DISCONNECTED)

@@ -75,13 +75,12 @@ class Profile:
         """Renew the key for the owner's account. If there is none or it was revoked, create one.
 
         If the wallet's file now holds another account, the bots' credentials are replaced too.
-        Errors: those of `Trader.confirm`.
+        Errors: those of `Trader.confirm` and `Trader.proven_account`.
         """
-        key, account = self.key(), await owner.account(owner.address)
+        key = self.key()
         is_same_account = key is not None and key.account == owner.address
         credentials = self.credentials() if is_same_account else Credentials.create()
-        listed = account.key(key.wallet().trading.public) if key and is_same_account else None
-        if key is None or listed is None or not listed.scope:
+        if key is None or not is_same_account or not await _is_renewable(owner, key):
             key = StoredKey(owner.address, Wallet.create().evm.secret)
         self._get_passphrase()  # without one, no key is authorized
         wallet = key.wallet()
@@ -120,6 +119,13 @@ class Profile:
         if self._passphrase is None:
             self._passphrase = self._ask(self.store.read(self._file) is None)
         return self._passphrase
+
+
+async def _is_renewable(owner: Trader, key: StoredKey) -> bool:
+    """Whether a signed state shows the key unrevoked. A node's word could revive a stolen one."""
+    account = await owner.proven_account(owner.wallet.account)
+    listed = account.key(key.wallet().trading.public) if account else None
+    return listed is not None and bool(listed.scope)
 
 
 async def check_key(trader: Trader, warn: Callable[[str], None]) -> KeyView:

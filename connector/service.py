@@ -13,8 +13,10 @@ from outcry.client.faults import NOT_FOUND, AlreadyRunning, NodeUnreachable, Ref
 from outcry.client.trader import Trader
 from outcry.connector import market_data
 from outcry.connector.account.follower import Follower
+from outcry.connector.account.intents import Intents
 from outcry.connector.account.journal import Journal
 from outcry.connector.account.mirror import Mirror
+from outcry.connector.account.outbox import Outbox
 from outcry.connector.account.sender import Sender
 from outcry.connector.account.switch import Switch
 from outcry.connector.api import Api, Context, Json, now_ms
@@ -25,6 +27,7 @@ from outcry.connector.server.dispatch import Dispatcher
 from outcry.connector.server.http import Server
 from outcry.connector.trading import balances, futures, history, income, positions, spot, user_data
 from outcry.connector.trading.context import AccountContext
+from outcry.connector.trading.market_orders import MarketOrders, PriceRanges
 
 HOST = "127.0.0.1"
 JOIN_S = 0.01  # between two envelopes that are not full, while a bot's requests overlap
@@ -79,11 +82,13 @@ async def open_connector(
     *,
     port: int = 0,
     cancel_after_s: float = 0,
+    price_ranges: PriceRanges | None = None,
 ) -> AsyncIterator[Connector]:
     """Serve Binance's API for the trader's account while the body runs.
 
     Connect the trader with `join=True` and `JOIN_S`, and with a key that no other program uses.
     Unless `cancel_after_s` is 0, all orders are cancelled after so long without a sign of a bot.
+    In the markets that `price_ranges` names, these are the limits of market orders.
 
     Errors: `AlreadyRunning`, `RecordUnusable`, those of `faults` and those of the node.
     """
@@ -96,12 +101,16 @@ async def open_connector(
         listener = await stack.enter_async_context(await _listen(port))
         path = profile.store.prepared_path(f"{profile.name}/{trader.address.hex()}.sqlite")
         journal = stack.enter_context(closing(Journal(path)))
+        intents = stack.enter_context(closing(Intents(path.with_suffix(".intents.sqlite"))))
         publisher = user_data.Publisher(trader, journal)
-        mirror = Mirror(journal, publisher.symbol_of, publisher.on_order)
+        mirror = Mirror(journal, publisher.symbol_of, publisher.on_order, intents.request)
         follower = Follower(trader, mirror, publisher.on_block, warn)
-        sender = Sender(trader, mirror, warn)
+        sender = Sender(trader, mirror, Outbox(trader, intents), warn)
         switch = Switch(sender, cancel_after_s, warn)
-        context = partial(AccountContext, trader, mirror, sender, switch)
+        if intents.pending():  # their orders may be placed now, with no bot left to cancel them
+            switch.note_life()
+        market_orders = MarketOrders(trader, price_ranges or {}, lambda: publisher.balances)
+        context = partial(AccountContext, trader, mirror, sender, switch, market_orders)
         dispatcher = Dispatcher(
             API,
             credentials,

@@ -19,6 +19,7 @@ from outcry.devnet.cluster import Cluster
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
 
 DEPOSIT_TOKENS = 50_000
+PRICE_RANGE = "XOM-USD=0.95..1.05"
 PASSPHRASE = "development"  # of the connector's key
 
 
@@ -37,8 +38,6 @@ async def prepare(owner: Trader, wallet: Path) -> Credentials:
     """Authorize the connector's key. The wallet's file itself need not exist."""
     profile = Profile(wallet_store(wallet, "connector"), owner.network, "0", lambda _: PASSPHRASE)
     await profile.authorize(owner, AUTHORIZED_S)
-    await owner.is_development()  # the wallet notes that, so market orders need no price range
-    owner.wallet.store("networks").copy_to(wallet_store(wallet, "networks"))
     return profile.credentials()
 
 
@@ -48,7 +47,8 @@ async def connector_process(
 ) -> AsyncIterator[tuple[int, str]]:
     """Yield the process id and the URL of a connector that is ready, and kill it at the end."""
     options = "--node", node, "--wallet", str(wallet), "--port", str(port), "--json"
-    command = [sys.executable, "-m", "outcry.cli.main", "connector", "run", *options]
+    limits = "--price-range", PRICE_RANGE
+    command = [sys.executable, "-m", "outcry.cli.main", "connector", "run", *options, *limits]
     environment = os.environ | {PASSPHRASE_VARIABLE: PASSPHRASE}
     process = await trio.to_thread.run_sync(
         lambda: subprocess.Popen(command, stdout=subprocess.PIPE, env=environment)

@@ -31,6 +31,7 @@ from outcry.node.passphrase import PASSPHRASE_VARIABLE, given_passphrase
 
 if TYPE_CHECKING:
     from contextlib import AbstractAsyncContextManager
+    from decimal import Decimal
 
     from outcry.client import Trader, Viewer
     from outcry.connector.keys import Profile, StoredKey
@@ -62,6 +63,14 @@ def serve(
             help="Cancel all orders, including stops, if the bot is silent or cut off for so long.",
         ),
     ] = None,
+    price_range: Annotated[
+        list[str] | None,
+        typer.Option(
+            metavar="MARKET=LOW..HIGH",
+            help="Prices within which market orders may trade, such as XOM-USD=0.9..1.1. A market "
+            "without a signed price needs it. Repeat it for further markets.",
+        ),
+    ] = None,
 ) -> None:
     """Serve Binance's spot and futures APIs for one account, until Ctrl-C.
 
@@ -79,13 +88,16 @@ def serve(
 
     if cancel_after and not SWITCH_MS_MIN <= cancel_after * 1_000 <= SWITCH_MS_MAX:
         raise typer.BadParameter("--cancel-after is out of range; give 5 seconds to 1 day")
+    ranges = dict(map(_price_range, price_range or ()))
     profile, connecting = _prepare(options, port)
+    serving = partial(
+        open_connector, port=port, cancel_after_s=cancel_after or 0, price_ranges=ranges
+    )
 
     async def work() -> None:
-        silence_s = cancel_after or 0
         async with (
             connecting as trader,
-            open_connector(trader, profile, _warn, port=port, cancel_after_s=silence_s) as served,
+            serving(trader, profile, _warn) as served,
         ):
             account, key = checksum_address(trader.address), served.key
             if options.as_json:
@@ -164,6 +176,18 @@ def authorize(
         print_json({"key": public, "account": account})
     else:
         typer.echo(f"the connector may trade for {account} for {days:g} days; its key {public}")
+
+
+def _price_range(given: str) -> "tuple[str, tuple[Decimal, Decimal]]":
+    from outcry.client.amounts import number
+
+    market, _, prices = given.partition("=")
+    bounds = [number(one, "price") for one in prices.split("..") if one]
+    if len(bounds) != 2 or bounds[0] > bounds[1]:
+        raise typer.BadParameter(
+            "--price-range needs a market, a low and a high price; write it like XOM-USD=0.9..1.1"
+        )
+    return market.strip(), (bounds[0], bounds[1])
 
 
 def _prepare(

@@ -9,20 +9,17 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-import apsw
 import msgspec
 
+from outcry.connector.account.database import Database
 from outcry.connector.account.orders import Order
-from outcry.connector.faults import ConnectorJournalUnusable
-from outcry.primitives.formats import WRITTEN_LATER
 
 RETRY_MS = 86_400_000  # an order keeps its client id for so long after its end
 TRADED_KEPT_MS = 30 * RETRY_MS  # an order with fills is kept for so long; then a node is asked
 PRUNED_ORDERS_MAX = 1_000  # with one block, beyond as many as it adds
 
 _VERSION = 1
-_SCHEMA = f"""
-PRAGMA journal_mode = WAL;
+_SCHEMA = """
 PRAGMA synchronous = NORMAL;
 PRAGMA foreign_keys = ON;
 CREATE TABLE IF NOT EXISTS block (id INTEGER PRIMARY KEY, height, time_ms);
@@ -37,7 +34,6 @@ CREATE TABLE IF NOT EXISTS aliases (
 CREATE INDEX IF NOT EXISTS aliases_by_origin ON aliases (origin);
 CREATE TABLE IF NOT EXISTS events (feed, number, body, PRIMARY KEY (feed, number));
 CREATE TABLE IF NOT EXISTS cursors (id INTEGER PRIMARY KEY AUTOINCREMENT, feed, received);
-PRAGMA user_version = {_VERSION};
 """
 _SAVE = """
 INSERT INTO orders VALUES (?, ?, ?, ?, ?)
@@ -47,34 +43,12 @@ _PRUNE = """
 DELETE FROM orders WHERE number IN (SELECT number FROM orders WHERE kept_until_ms < ? LIMIT ?)
 """
 
-_decode = msgspec.json.Decoder(Order).decode
 
-
-class Journal:
+class Journal(Database):
     """The journal of one account. Errors of all methods: `ConnectorJournalUnusable`."""
 
     def __init__(self, path: Path) -> None:
-        self.path = path
-        try:
-            self._database = apsw.Connection(str(path))
-        except apsw.Error as error:
-            raise ConnectorJournalUnusable(f"cannot open {path}: {error}") from None
-        # Otherwise SQLite plans a query again whenever its values change.
-        self._database.config(apsw.SQLITE_DBCONFIG_ENABLE_QPSG, 1)
-        self.run("PRAGMA locking_mode = EXCLUSIVE")  # saves the system calls of each read
-        if self.run("PRAGMA user_version")[0][0] > _VERSION:
-            raise ConnectorJournalUnusable(f"{path} {WRITTEN_LATER}")
-        self.run(_SCHEMA)
-
-    def close(self) -> None:
-        self._database.close()
-
-    def run(self, statement: str, *values: Any) -> list[Any]:
-        """Execute SQL, and return its rows."""
-        try:
-            return self._database.execute(statement, values).fetchall()
-        except apsw.Error as error:
-            raise ConnectorJournalUnusable(f"cannot use {self.path}: {error}") from None
+        super().__init__(path, _SCHEMA, _VERSION)
 
     def flush(self) -> None:
         """Wait until all commits are on the disk."""
@@ -88,9 +62,9 @@ class Journal:
     @contextmanager
     def advancing(self, height: int, time_ms: int) -> Iterator[None]:
         """Commit all that leads to a block together. After an error, close the journal."""
-        self.run("BEGIN; REPLACE INTO block VALUES (0, ?, ?)", height, time_ms)
-        yield
-        self.run("COMMIT")
+        with self.transaction():
+            self.run("REPLACE INTO block VALUES (0, ?, ?)", height, time_ms)
+            yield
 
     def save(self, orders: list[Order], aliases: dict[int, int], time_ms: int) -> None:
         """Store orders and their further numbers, and delete some that are too old."""
@@ -121,8 +95,4 @@ class Journal:
         return max(found, key=lambda order: order.number, default=None)
 
     def _orders(self, condition: str, *values: Any) -> list[Order]:
-        rows = self.run(f"SELECT record FROM orders WHERE {condition}", *values)
-        try:
-            return [_decode(record) for (record,) in rows]
-        except msgspec.DecodeError as error:
-            raise ConnectorJournalUnusable(f"{self.path} is damaged: {error}") from None
+        return self.orders(f"SELECT record FROM orders WHERE {condition}", *values)

@@ -43,10 +43,17 @@ class Placement:
 
 
 class Mirror:
-    """The orders of one account in the markets for which `symbol_of` finds a symbol."""
+    """The orders of one account in the markets for which `symbol_of` finds a symbol.
+
+    `request_for` finds what a bot has asked for in a market under a client id.
+    """
 
     def __init__(
-        self, journal: Journal, symbol_of: Callable[[str], Symbol | None], report: Report
+        self,
+        journal: Journal,
+        symbol_of: Callable[[str], Symbol | None],
+        report: Report,
+        request_for: Callable[[str, str], Order | None] = lambda *_: None,
     ) -> None:
         self.journal = journal
         self.symbol_of = symbol_of
@@ -56,6 +63,7 @@ class Mirror:
         self.is_live = False  # whether a node's stream keeps it up to date
         self.changed = Signal()
         self._report = report
+        self._request_for = request_for
         self._unsaved: dict[int, Order] = {}
         self._unsaved_aliases: dict[int, int] = {}
 
@@ -104,8 +112,10 @@ class Mirror:
             return
         placement = self.placements.get((new.market, new.client_id))
         if placement and placement.order is None:
-            placement.order, request = new, placement.request
-            new.is_reduce_only, new.self_trade = request.is_reduce_only, request.self_trade
+            placement.order = new
+        request = placement.request if placement else self._request_for(new.market, new.client_id)
+        if request and (request.side, request.trigger) == (new.side, new.trigger):
+            new.take_terms(request)
         new.current = new.number
         self.open[new.number] = new
         self._note(new, Step.NEW, new.time_ms)
@@ -142,7 +152,8 @@ class Mirror:
         order.current, order.is_parent = new.number, new.is_parent
         self._unsaved[order.number] = order
         if not order.triggered_ms and not new.trigger:
-            order.price, order.size, order.triggered_ms = new.price, new.size, new.time_ms
+            order.price = order.price and new.price  # a market order hides its limit
+            order.size, order.triggered_ms = new.size, new.time_ms
             self._note(order, Step.TRIGGERED, new.time_ms)
 
     def _note(

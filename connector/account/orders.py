@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
+from operator import attrgetter
 from typing import Self
 
 import msgspec
@@ -14,6 +15,10 @@ OFF_BOOK_IDS = 2**50  # ids from here on are those of fills that are no public t
 OFF_BOOK_IDS_PER_BLOCK = 2**16
 SUBSTITUTE_ID = "outcry-order-"
 
+_TERMS = attrgetter(
+    *("side", "price", "wanted_value", "lifetime", "until_ms", "trigger"),
+    *("is_take_profit", "is_reduce_only", "self_trade"),
+)
 _ALIVE = ("open", "waiting")
 _PARENTS = ("twap", "participation", "all-or-none", "at-market")
 _FORCED_CLIENT_IDS = {  # by which clients recognise the exchange's own orders
@@ -31,6 +36,8 @@ class Order(msgspec.Struct, omit_defaults=True):
     is_parent  whether `current` trades through child orders
     value      the quote units for which its `filled` lots were traded
     end        why it has ended, in the node's word; empty while it is open
+
+    A market order with a `wanted_value` is for so many quote units. Its request has no size.
     """
 
     number: int
@@ -53,6 +60,7 @@ class Order(msgspec.Struct, omit_defaults=True):
     filled: int = 0
     value: int = 0
     end: str = ""
+    wanted_value: int = 0
 
     @classmethod
     def as_placed(cls, row: OrderView) -> Self:
@@ -105,11 +113,17 @@ class Order(msgspec.Struct, omit_defaults=True):
         """Whether it is a stop that has not become an ordinary order."""
         return bool(self.trigger and not self.triggered_ms)
 
+    def take_terms(self, request: "Order") -> None:
+        """Take from the request what nodes do not show. A market order hides its limit."""
+        self.price, self.wanted_value = request.price and self.price, request.wanted_value
+        self.lifetime, self.until_ms = request.lifetime, request.until_ms
+        self.is_reduce_only, self.self_trade = request.is_reduce_only, request.self_trade
+
     def answers(self, request: "Order") -> bool:
         """Whether `request` asks for this order. The exchange may have cut a reduce-only one."""
         is_cut = request.is_reduce_only and self.size < request.size
-        terms = request.side, request.price, request.trigger, self.size if is_cut else request.size
-        return terms == (self.side, self.price, self.trigger, self.size)
+        has_size = is_cut or request.size in (0, self.size)
+        return has_size and _TERMS(self) == _TERMS(request)
 
 
 def off_book_height(number: int) -> int:

@@ -1,12 +1,12 @@
-"""Sends a bot's actions, and places at most one order for each client id.
+"""Sends a bot's actions, and answers a repeated request with the outcome of the first.
 
-An order whose outcome is unknown puts the sender *in doubt*, as does every start. It then places
-nothing until `Trader.expire_pending` has made all earlier envelopes final or void, and the mirror
-has reached that block. From then on, a client id that the mirror lacks has never been executed and
-never will be. So no order has to wait for the disk.
+A request whose outcome is unknown puts the sender *in doubt*, as does every start. It then takes no
+new intent until the outbox has made all earlier envelopes final or void, and the mirror has reached
+that block. From then on, the mirror of an honest node has every order that was or will be placed.
+That no intent is executed twice rests on the outbox alone.
 """
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import contextmanager
 
 import trio
@@ -15,46 +15,50 @@ from outcry.answers.activity import AccountFillView
 from outcry.client import faults
 from outcry.client.trader import Trader
 from outcry.connector.account.catch_up import find_row
+from outcry.connector.account.intents import Intent
 from outcry.connector.account.journal import RETRY_MS
 from outcry.connector.account.mirror import Mirror, Placement
 from outcry.connector.account.orders import Order, off_book_height, with_ids
+from outcry.connector.account.outbox import Outbox
 from outcry.connector.account.signal import Signal
-from outcry.connector.errors import ApiError, Code, translate
+from outcry.connector.api import Stamp
+from outcry.connector.errors import ApiError, Code
 from outcry.connector.symbols import Symbol
 from outcry.exchange.types.actions import Action, Replace
-from outcry.exchange.types.faults import KeyNotAuthorized, MalformedEnvelope
+from outcry.exchange.types.faults import KeyNotAuthorized
 
 ANSWER_S_MAX = 9.0  # then the outcome is unknown; ccxt gives up after ten seconds
 SETTLE_PAUSE_S = 0.5  # between two attempts to end a doubt
-
-_NOT_SENT = (faults.RefusedByNode, faults.NodeUnreachable, faults.NotSent, MalformedEnvelope)
 
 
 class Sender:
     """Acts for the account while `run` runs. Errors of its other methods: `ApiError`."""
 
-    def __init__(self, trader: Trader, mirror: Mirror, warn: Callable[[str], None]) -> None:
+    def __init__(
+        self, trader: Trader, mirror: Mirror, outbox: Outbox, warn: Callable[[str], None]
+    ) -> None:
         self._trader = trader
         self._mirror = mirror
+        self._outbox = outbox
         self._warn = warn
         self._changed = Signal()
         self._is_in_doubt = True
-        self._placing = 0
+        self._sending: set[str] = set()  # the names of intents
         self._trouble = ""  # the code of the fault that keeps the doubt from ending
 
     async def run(self) -> None:
         """End each doubt, until cancelled."""
         while True:
-            await self._changed.until(lambda: self._is_in_doubt and not self._placing)
+            await self._changed.until(lambda: self._is_in_doubt and not self._sending)
             try:
-                await self._reach(await self._trader.expire_pending())
+                await self._reach(await self._outbox.finish())
             except faults.ClientFault as fault:
                 if fault.code != self._trouble:
                     self._warn(f"cannot place orders, still trying: {fault.code} {fault}")
                 self._trouble = fault.code
+                self._changed.notify()
                 await trio.sleep(SETTLE_PAUSE_S)
                 continue
-            self._mirror.placements.clear()
             self._is_in_doubt, self._trouble = False, ""
             self._changed.notify()
 
@@ -63,34 +67,50 @@ class Sender:
         await self._changed.until(lambda: not self._is_in_doubt)
 
     async def place(
-        self, symbol: Symbol, request: Order, action: Action
+        self, symbol: Symbol, request: Order, build: Callable[[], Awaitable[Action]]
     ) -> tuple[Order, list[AccountFillView]]:
         """Place an order, and return it with its first fills. A retry gets the `earlier` one."""
+        mirror, key = self._mirror, (request.market, request.client_id)
         with _deadline(Code.OUTCOME_UNKNOWN):
             if earlier := await self._earlier(symbol, request):
                 return earlier, []
-            with self._under_way(request) as placement:
-                await self._execute(action, is_futures=symbol.grid.is_perpetual)
-                return await self._mirror.changed.until(lambda: placement.order), placement.fills
+            mirror.placements[key] = placement = Placement(request)
+            try:
+                with self._under_way(intent := Intent.of_order(request)):
+                    action = await build()
+                    await self._outbox.send(action, intent, is_futures=symbol.grid.is_perpetual)
+                    return await mirror.changed.until(lambda: placement.order), placement.fills
+            finally:
+                del mirror.placements[key]
 
     async def earlier(self, symbol: Symbol, request: Order) -> Order | None:
         """Return the order that this request has placed before. Refuse another one's client id."""
         with _deadline(Code.OUTCOME_UNKNOWN):
             return await self._earlier(symbol, request)
 
-    async def change(self, symbol: Symbol, order: Order, action: Action) -> Order:
-        """Cancel or amend an order, and return it as it is afterwards."""
-        mirror = self._mirror
+    async def cancel(self, symbol: Symbol, order: Order, action: Action) -> Order:
+        """Cancel an order, and return it as it has ended."""
+        mirror, is_futures = self._mirror, symbol.grid.is_perpetual
         with _deadline(Code.OUTCOME_UNKNOWN):
-            await self._reach(await self._execute(action, is_futures=symbol.grid.is_perpetual))
-            if not isinstance(action, Replace):  # a cancellation may have waited for an auction
-                await mirror.changed.until(lambda: order.number not in mirror.open)
+            await self._reach(await self._outbox.send(action, None, is_futures=is_futures))
+            await mirror.changed.until(lambda: order.number not in mirror.open)  # after an auction
         return mirror.find(order.number, [symbol.market]) or order
 
-    async def execute(self, action: Action, *, is_futures: bool) -> int:
-        """Have an action executed that places no order, and return the height of its block."""
+    async def amend(self, symbol: Symbol, order: Order, action: Replace, stamp: Stamp) -> Order:
+        """Amend an order once, and return it as it is afterwards."""
         with _deadline(Code.OUTCOME_UNKNOWN):
-            return await self._execute(action, is_futures=is_futures)
+            await self._reach(await self._once(action, stamp, "", is_futures=True))
+        return self._mirror.find(order.number, [symbol.market]) or order
+
+    async def transfer(self, action: Action, stamp: Stamp) -> None:
+        """Move money once. After an unknown outcome, an equal transfer counts as its retry."""
+        with _deadline(Code.OUTCOME_UNKNOWN):
+            await self._once(action, stamp, repr(action), is_futures=False)
+
+    async def execute(self, action: Action, *, is_futures: bool) -> None:
+        """Have an action executed that does no harm if that happens twice."""
+        with _deadline(Code.OUTCOME_UNKNOWN):
+            await self._outbox.send(action, None, is_futures=is_futures)
 
     async def find(self, name: int | str, markets: Sequence[str]) -> Order | None:
         """Return an order by number or client id. None means that it is not under way either."""
@@ -109,6 +129,7 @@ class Sender:
     async def open_orders(self) -> list[Order]:
         """Return the open and waiting orders, oldest first."""
         with _deadline(Code.DISCONNECTED):
+            await self._changed.until(lambda: not self._is_in_doubt or self._trouble)
             await self._mirror.changed.until(lambda: self._mirror.is_live)
         return list(self._mirror.open.values())
 
@@ -138,45 +159,39 @@ class Sender:
 
     async def _wait_certain(self, client_id: str, markets: Sequence[str]) -> None:
         """Wait until no order with this client id can be under way."""
+        keys, under_way = [(market, client_id) for market in markets], self._mirror.placements
+        await self._wait_until(lambda: under_way.keys().isdisjoint(keys))
+
+    async def _wait_until(self, is_free: Callable[[], bool]) -> None:
         if self._trouble == KeyNotAuthorized.code:
             raise ApiError(Code.BAD_API_KEY)
-        keys, under_way = [(market, client_id) for market in markets], self._mirror.placements
-        await self._changed.until(
-            lambda: not self._is_in_doubt and under_way.keys().isdisjoint(keys)
-        )
+        await self._changed.until(lambda: not self._is_in_doubt and is_free())
+
+    async def _once(self, action: Action, stamp: Stamp, topic: str, *, is_futures: bool) -> int:
+        """Return the block in which a request has succeeded, now or before."""
+        intent = Intent(stamp.id, topic)
+        await self._wait_until(lambda: intent.name not in self._sending)
+        if height := self._outbox.intents.resume(intent):
+            return height
+        stamp.check_time()
+        with self._under_way(intent):
+            return await self._outbox.send(action, intent, is_futures=is_futures)
 
     @contextmanager
-    def _under_way(self, request: Order) -> Iterator[Placement]:
-        """Reserve a client id. Unless the body ends with a certain outcome, fall in doubt."""
-        key, is_certain = (request.market, request.client_id), False
-        self._mirror.placements[key] = placement = Placement(request)
-        self._placing += 1
+    def _under_way(self, intent: Intent) -> Iterator[None]:
+        """Make repetitions wait. Unless the body ends with a certain outcome, fall in doubt."""
+        self._sending.add(intent.name)
+        is_certain = False
         try:
-            yield placement
+            yield
             is_certain = True
         except ApiError as error:
             is_certain = error.code is not Code.OUTCOME_UNKNOWN
             raise
         finally:
-            if is_certain:
-                del self._mirror.placements[key]
+            self._sending.remove(intent.name)
             self._is_in_doubt |= not is_certain
-            self._placing -= 1
             self._changed.notify()
-
-    async def _execute(self, action: Action, *, is_futures: bool) -> int:
-        is_certain = True
-        try:
-            sent = await self._trader.batch([action])
-            is_certain = False
-            done = await self._trader.wait_executed(sent)
-            is_certain = True
-            self._trader.check_actions(done, 1)
-        except (faults.ClientFault, MalformedEnvelope) as fault:
-            if is_certain and isinstance(fault, _NOT_SENT):
-                raise translate(fault, is_futures=is_futures, usual=Code.ORDER_REJECTED) from None
-            raise ApiError(Code.OUTCOME_UNKNOWN) from None
-        return done.height or 0
 
     async def _reach(self, height: int) -> None:
         await self._mirror.changed.until(lambda: self._mirror.height >= height)

@@ -64,7 +64,6 @@ def configuration(target: Target) -> Json:
             "fetchMarkets": {"types": ["linear" if target.is_futures else "spot"]},
             "fetchCurrencies": False,
             "fetchMargins": False,
-            "createOrder": {"quoteOrderQty": False},
         },
         # Without addresses, the sandbox and the demo cannot lead to Binance's either.
         "urls": {"api": _urls(http, _HTTP_NAMES) | {"ws": sockets}, "test": None, "demo": None},

@@ -84,7 +84,9 @@ def _spot_market(symbol: Symbol) -> Json:
         "otoAllowed": False,
         "amendAllowed": False,
         "allowTrailingStop": False,
-        "quoteOrderQtyMarketAllowed": False,
+        "quoteOrderQtyMarketAllowed": True,
+        "defaultSelfTradePreventionMode": "EXPIRE_MAKER",
+        "allowedSelfTradePreventionModes": ["EXPIRE_MAKER", "EXPIRE_TAKER", "EXPIRE_BOTH"],
     }
 
 

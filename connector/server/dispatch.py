@@ -6,7 +6,16 @@ from dataclasses import dataclass
 from typing import Any
 
 from outcry.client.logs import get_logger
-from outcry.connector.api import Api, Handler, Security, is_futures_path, missing, now_ms
+from outcry.connector.api import (
+    Api,
+    Handler,
+    Security,
+    Stamp,
+    digest_of,
+    is_futures_path,
+    missing,
+    now_ms,
+)
 from outcry.connector.credentials import Credentials
 from outcry.connector.errors import ApiError, Code, translate
 from outcry.connector.trading.context import AccountContext
@@ -27,13 +36,15 @@ _MICROSECONDS_FROM = 10**14
 class Request:
     """A request's parameters and API key. Its signature may be for any of the `payloads`.
 
-    In a session that `is_logged_on`, it needs neither key nor signature.
+    In a session that `is_logged_on`, it needs neither key nor signature. There, the `id` of
+    its call tells it from an equal request of the same millisecond.
     """
 
     parameters: dict[str, str]
     api_key: str
     payloads: Iterable[str]
     is_logged_on: bool = False
+    id: int | str | None = None
 
 
 @dataclass(frozen=True)
@@ -66,6 +77,8 @@ class Dispatcher:
         given = {k: v for k, v in request.parameters.items() if k not in _AUTHENTICATION}
         try:
             arguments = handler.parameters.read(given, context.symbols)
+            if handler.takes_stamp:
+                return await handler.function(context, _stamp(request), **arguments)
             return await handler.function(context, **arguments)
         except Exception as error:  # noqa: BLE001  # guard: one request must not end all others
             raise as_api_error(error, context) from None
@@ -89,14 +102,25 @@ def as_api_error(error: Exception, context: AccountContext) -> ApiError:
     return ApiError(Code.UNKNOWN)
 
 
+def _stamp(request: Request) -> Stamp:
+    signed = {name: text for name, text in request.parameters.items() if name != "signature"}
+    identity = digest_of(signed, request.id if request.is_logged_on else None)
+    return Stamp(identity, sum(_window(request.parameters)))
+
+
 def _check_time(parameters: dict[str, str]) -> None:
+    signed_ms, window_ms = _window(parameters)
+    if not -AHEAD_MS_MAX < now_ms() - signed_ms <= window_ms:
+        raise ApiError(Code.BAD_TIMESTAMP)
+
+
+def _window(parameters: dict[str, str]) -> tuple[float, float]:
+    """Return when a request was signed, and for how long it is valid, in milliseconds."""
     timestamp = _time(parameters, "timestamp")
     window_ms = _time(parameters, "recvWindow") if "recvWindow" in parameters else RECV_WINDOW_MS
     if window_ms > RECV_WINDOW_MS_MAX:
         raise ApiError(Code.BAD_RECV_WINDOW)
-    age_ms = now_ms() - (timestamp / 1_000 if timestamp >= _MICROSECONDS_FROM else timestamp)
-    if not -AHEAD_MS_MAX < age_ms <= window_ms:
-        raise ApiError(Code.BAD_TIMESTAMP)
+    return timestamp / 1_000 if timestamp >= _MICROSECONDS_FROM else timestamp, window_ms
 
 
 def _time(parameters: dict[str, str], name: str) -> float:

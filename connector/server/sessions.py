@@ -275,7 +275,7 @@ class _ApiSession(_Session):
         signed = sorted(pair for pair in given.items() if pair[0] != "signature")
         given.pop("returnRateLimits", None)
         is_logged_on = self._logged_on_ms is not None and "signature" not in given
-        return Request(given, given.get("apiKey", ""), _payloads(signed), is_logged_on)
+        return Request(given, given.get("apiKey", ""), _payloads(signed), is_logged_on, call.id)
 
 
 def _read_call(message: bytes) -> _Call:

@@ -7,7 +7,7 @@ from outcry.client.faults import UnknownSymbol
 from outcry.client.genesis import find_token
 from outcry.client.markets.rates import RateView
 from outcry.client.views import AccountView
-from outcry.connector.api import Api, Json, now_ms
+from outcry.connector.api import Api, Json, Stamp, now_ms
 from outcry.connector.errors import ApiError, Code
 from outcry.connector.market_data.formats import fraction, selected
 from outcry.connector.symbols import Symbol
@@ -19,6 +19,7 @@ from outcry.features.perpetuals.types.actions import AddMargin, RemoveMargin
 API = Api()
 
 _PPM_PER_BASIS_POINT = 100
+_ID_DIGITS = 13  # in hex; JavaScript would round a longer number
 _FREE = RateView(0, 0, 0, 0)
 
 
@@ -73,6 +74,7 @@ async def trade_fees(context: AccountContext, *, symbol: Symbol | None = None) -
 @API.signed("POST /sapi/v1/asset/transfer")
 async def transfer(
     context: AccountContext,
+    stamp: Stamp,
     *,
     type_: Literal["MAIN_UMFUTURE", "UMFUTURE_MAIN"],
     asset: str,
@@ -83,7 +85,8 @@ async def transfer(
     except UnknownSymbol:
         raise ApiError(Code.BAD_PARAMETER, "This asset cannot be margin.") from None
     action = (AddMargin if type_ == "MAIN_UMFUTURE" else RemoveMargin)(number, units(amount, token))
-    return {"tranId": await context.sender.execute(action, is_futures=False)}
+    await context.sender.transfer(action, stamp)
+    return {"tranId": int(stamp.id[:_ID_DIGITS], 16)}
 
 
 async def _account(context: AccountContext) -> AccountView:

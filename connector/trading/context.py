@@ -13,10 +13,12 @@ from outcry.connector.account.mirror import Mirror
 from outcry.connector.account.orders import SUBSTITUTE_ID, Order
 from outcry.connector.account.sender import Sender
 from outcry.connector.account.switch import Switch
-from outcry.connector.api import Context
+from outcry.connector.api import Context, Stamp
 from outcry.connector.errors import ApiError, Code, translate
 from outcry.connector.symbols import Symbol
-from outcry.exchange.types.actions import Cancel, CancelClient
+from outcry.connector.trading.market_orders import MarketOrders
+from outcry.connector.trading.new_orders import action_for
+from outcry.exchange.types.actions import Action, Cancel, CancelClient
 from outcry.primitives.faults import RemoteFault
 
 Item = TypeVar("Item")
@@ -35,6 +37,7 @@ class AccountContext(Context):
         mirror: Mirror,
         sender: Sender,
         switch: Switch,
+        market_orders: MarketOrders,
         feed: Feed,
         listen_key: str,
         *,
@@ -45,11 +48,21 @@ class AccountContext(Context):
         self.sender = sender
         self.switch = switch
         self.feed = feed
+        self._market_orders = market_orders
         self.listen_key = listen_key
 
     def check_listen_key(self, key: str) -> None:
         if not hmac.compare_digest(key.encode(), self.listen_key.encode()):
             raise ApiError(Code.BAD_LISTEN_KEY)
+
+    async def action_for(self, symbol: Symbol, request: Order, stamp: Stamp) -> Action:
+        """Return the action that places a requested order, unless it is too late for that."""
+        try:
+            order = await self._market_orders.complete(symbol, request)
+        except RemoteFault as fault:
+            raise translate(fault, is_futures=self.is_futures, usual=Code.ORDER_REJECTED) from None
+        stamp.check_time()
+        return action_for(symbol, order)
 
     async def find(
         self,
@@ -82,7 +95,7 @@ class AccountContext(Context):
         market, name = symbol.grid.market, order.client_id
         # The client id stays if the order is triggered or amended meanwhile; the number does not.
         action = CancelClient(market, name) if name else Cancel(market, order.current)
-        return await self.sender.change(symbol, order, action)
+        return await self.sender.cancel(symbol, order, action)
 
     async def cancel_all(self, orders: Sequence[Listed]) -> list[Order]:
         """Cancel these orders, and return those that had not ended before."""

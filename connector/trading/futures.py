@@ -1,12 +1,13 @@
 """Futures orders. Stops are *algo orders* until they are triggered, with routes of their own."""
 
+from collections.abc import Awaitable
 from functools import partial
 from typing import Annotated, Any, Literal, get_args
 
 import msgspec
 
 from outcry.connector.account.orders import Order
-from outcry.connector.api import Api, Json, Natural, Parameters
+from outcry.connector.api import Api, Json, Natural, Parameters, Stamp
 from outcry.connector.errors import ApiError, Code
 from outcry.connector.symbols import Symbol
 from outcry.connector.trading import new_orders, views
@@ -24,13 +25,13 @@ Batch = Annotated[list[dict[str, Any]], _BATCH]
 
 
 @API.signed("POST /fapi/v1/order", method="order.place")
-async def place(context: AccountContext, /, **given: Any) -> Json:
-    return views.futures_order(*await _place(context, _read(context, given)))
+async def place(context: AccountContext, stamp: Stamp, /, **given: Any) -> Json:
+    return views.futures_order(*await _place(context, stamp, _read(context, given)))
 
 
 @API.signed("POST /fapi/v1/order/test")
-async def check(context: AccountContext, /, **given: Any) -> Json:
-    _read(context, given).request()
+async def check(context: AccountContext, stamp: Stamp, /, **given: Any) -> Json:
+    _read(context, given).request(stamp)
     return {}
 
 
@@ -68,6 +69,7 @@ async def open_orders(context: AccountContext, *, symbol: Symbol | None = None) 
 @API.signed("PUT /fapi/v1/order", method="order.modify")
 async def modify(
     context: AccountContext,
+    stamp: Stamp,
     *,
     symbol: Symbol,
     side: new_orders.SideName,
@@ -85,7 +87,7 @@ async def modify(
         raise ApiError(Code.BAD_PARAMETER, "The side of an order cannot be changed.")
     modes = order.lifetime == "post_only", new_orders.self_trade_of(order)
     action = Replace(symbol.grid.market, order.client_id or order.current, *terms, *modes)
-    return views.futures_order(symbol, await context.sender.change(symbol, order, action))
+    return views.futures_order(symbol, await context.sender.amend(symbol, order, action, stamp))
 
 
 _AMENDMENT = Parameters(modify)
@@ -127,14 +129,20 @@ async def count_down(
 
 
 @API.signed("POST /fapi/v1/batchOrders")
-async def place_batch(context: AccountContext, *, batch_orders: Batch) -> list[Json]:
-    return _shown(await context.each(lambda given: place(context, **given), batch_orders))
+async def place_batch(context: AccountContext, stamp: Stamp, *, batch_orders: Batch) -> list[Json]:
+    def place_item(index: int) -> Awaitable[Json]:
+        return place(context, stamp.of_item(index), **batch_orders[index])
+
+    return _shown(await context.each(place_item, range(len(batch_orders))))
 
 
 @API.signed("PUT /fapi/v1/batchOrders")
-async def modify_batch(context: AccountContext, *, batch_orders: Batch) -> list[Json]:
-    read = partial(_AMENDMENT.read, symbols=context.symbols)
-    return _shown(await context.each(lambda given: modify(context, **read(given)), batch_orders))
+async def modify_batch(context: AccountContext, stamp: Stamp, *, batch_orders: Batch) -> list[Json]:
+    def modify_item(index: int) -> Awaitable[Json]:
+        arguments = _AMENDMENT.read(batch_orders[index], context.symbols)
+        return modify(context, stamp.of_item(index), **arguments)
+
+    return _shown(await context.each(modify_item, range(len(batch_orders))))
 
 
 @API.signed("DELETE /fapi/v1/batchOrders")
@@ -156,9 +164,9 @@ async def cancel_batch(
 
 
 @API.signed("POST /fapi/v1/algoOrder", method="algoOrder.place")
-async def place_algo(context: AccountContext, /, **given: Any) -> Json:
+async def place_algo(context: AccountContext, stamp: Stamp, /, **given: Any) -> Json:
     new = AlgoOrder(**_NEW_ALGO_ORDER.read(given, context.symbols))
-    return views.algo_order(*await _place(context, new))
+    return views.algo_order(*await _place(context, stamp, new))
 
 
 @API.signed("GET /fapi/v1/algoOrder")
@@ -214,9 +222,10 @@ def _read(context: AccountContext, given: Json) -> FuturesOrder:
     return FuturesOrder(**_NEW_ORDER.read(given, context.symbols))
 
 
-async def _place(context: AccountContext, new: FuturesOrder | AlgoOrder) -> Listed:
-    symbol, request = new.symbol, new.request()
-    order, _ = await context.sender.place(symbol, request, new_orders.action_for(symbol, request))
+async def _place(context: AccountContext, stamp: Stamp, new: FuturesOrder | AlgoOrder) -> Listed:
+    symbol, request = new.symbol, new.request(stamp)
+    build = partial(context.action_for, symbol, request, stamp)
+    order, _ = await context.sender.place(symbol, request, build)
     return symbol, order
 
 

@@ -1,14 +1,14 @@
 """Checks the parameters of a new order, and turns them into an action, exactly or not at all."""
 
 from dataclasses import dataclass
-from secrets import token_hex
 from typing import Annotated, Any, Literal
 
 import msgspec
 
+from outcry.client.amounts import units
 from outcry.client.faults import AmountOffGrid
 from outcry.connector.account.orders import Order
-from outcry.connector.api import Natural, missing
+from outcry.connector.api import Natural, Stamp, missing
 from outcry.connector.errors import ApiError, Code
 from outcry.connector.symbols import Symbol
 from outcry.exchange.types.actions import (
@@ -50,7 +50,7 @@ class _NewOrder:
         "EXPIRE_MAKER"
     )
 
-    def _order(self, time_in_force: str | None, *, is_limit: bool) -> Order:
+    def _order(self, stamp: Stamp, time_in_force: str | None, *, is_limit: bool) -> Order:
         """Return the terms that all orders have. Without a quantity it closes the position."""
         _expect("price", self.price, is_needed=is_limit)
         if is_limit and time_in_force is None:
@@ -58,7 +58,7 @@ class _NewOrder:
         return Order(
             number=0,
             market=self.symbol.market,
-            client_id=self.new_client_order_id or token_hex(16),
+            client_id=self.new_client_order_id or stamp.id,
             side=self.side.lower(),
             price=ticks_of(self.symbol, self.price),
             size=SIZE_LOTS_MAX if self.quantity is None else lots_of(self.symbol, self.quantity),
@@ -74,19 +74,24 @@ class SpotOrder(_NewOrder):
     type_: Literal["LIMIT", "LIMIT_MAKER", "MARKET", SpotStopType]
     time_in_force: Literal["GTC", "IOC", "FOK"] | None = None
     stop_price: Numeral | None = None
+    quote_order_qty: Numeral | None = None
 
-    def request(self) -> Order:
+    def request(self, stamp: Stamp) -> Order:
         """Return the order that is asked for. Errors: `ApiError`."""
         kind = self.type_
-        _expect("quantity", self.quantity, is_needed=True)
+        if kind != "MARKET":
+            _expect("quoteOrderQty", self.quote_order_qty, is_needed=False)
+        _expect("quantity", self.quantity, is_needed=self.quote_order_qty is None)
         _expect("timeInForce", self.time_in_force, is_needed=kind.endswith("LIMIT"))
         _expect("stopPrice", self.stop_price, is_needed=kind.startswith(("STOP", "TAKE")))
         time_in_force = "GTX" if kind == "LIMIT_MAKER" else self.time_in_force
-        order = self._order(time_in_force, is_limit="LIMIT" in kind)
+        order = self._order(stamp, time_in_force, is_limit="LIMIT" in kind)
         order.trigger = ticks_of(self.symbol, self.stop_price)
         order.is_take_profit = kind.startswith("TAKE")
         # A stop reserves nothing, so a sale takes what is left instead of failing altogether.
         order.is_reduce_only = bool(order.trigger) and order.side == "sell"
+        if self.quote_order_qty is not None:
+            order.size, order.wanted_value = 0, _value_of(self.symbol, self.quote_order_qty)
         return order
 
 
@@ -97,10 +102,10 @@ class _FuturesOrder(_NewOrder):
     reduce_only: bool = False
     price_match: Literal["NONE"] = "NONE"
 
-    def _order(self, time_in_force: str | None, *, is_limit: bool) -> Order:
+    def _order(self, stamp: Stamp, time_in_force: str | None, *, is_limit: bool) -> Order:
         if self.position_side != "BOTH":
             raise ApiError(Code.BAD_POSITION_SIDE)
-        order = super()._order(time_in_force, is_limit=is_limit)
+        order = super()._order(stamp, time_in_force, is_limit=is_limit)
         order.is_reduce_only = self.reduce_only or self.quantity is None
         return order
 
@@ -112,13 +117,13 @@ class FuturesOrder(_FuturesOrder):
     type_: Literal["LIMIT", "MARKET"]
     good_till_date: Natural | None = None
 
-    def request(self) -> Order:
+    def request(self, stamp: Stamp) -> Order:
         """Return the order that is asked for. Errors: `ApiError`."""
         is_limit = self.type_ == "LIMIT"
         _expect("quantity", self.quantity, is_needed=True)
         _expect("timeInForce", self.time_in_force, is_needed=is_limit)
         _expect("goodTillDate", self.good_till_date or None, is_needed=self.time_in_force == "GTD")
-        order = self._order(self.time_in_force, is_limit=is_limit)
+        order = self._order(stamp, self.time_in_force, is_limit=is_limit)
         order.until_ms = self.good_till_date or 0
         return order
 
@@ -135,7 +140,7 @@ class AlgoOrder(_FuturesOrder):
     working_type: Literal["MARK_PRICE", "CONTRACT_PRICE"] = "MARK_PRICE"
     price_protect: bool = False
 
-    def request(self) -> Order:
+    def request(self, stamp: Stamp) -> Order:
         """Return the order that is asked for. Errors: `ApiError`."""
         if self.working_type != "MARK_PRICE" or self.price_protect:
             words = "Only the mark triggers stops: send workingType=MARK_PRICE, no priceProtect."
@@ -146,8 +151,10 @@ class AlgoOrder(_FuturesOrder):
         is_limit, time_in_force = not self.type_.endswith("MARKET"), self.time_in_force or "GTC"
         if not is_limit and time_in_force == "GTC":  # that is, until it is triggered
             time_in_force = "IOC"
-        order = self._order(time_in_force, is_limit=is_limit)
-        order.client_id = self.client_algo_id or order.client_id
+        order = self._order(stamp, time_in_force, is_limit=is_limit)
+        if self.client_algo_id:
+            _expect("newClientOrderId", self.new_client_order_id, is_needed=False)
+            order.client_id = self.client_algo_id
         order.trigger = ticks_of(self.symbol, self.trigger_price)
         order.is_take_profit = self.type_.startswith("TAKE")
         return order
@@ -182,6 +189,14 @@ def lots_of(symbol: Symbol, quantity: str) -> int:
         return symbol.grid.size(quantity)
     except AmountOffGrid:
         raise ApiError(Code.BAD_PRECISION if symbol.grid.is_perpetual else Code.BAD_SIZE) from None
+
+
+def _value_of(symbol: Symbol, amount: str) -> int:
+    """Convert an amount of the quote token to units. Errors: `ApiError`."""
+    try:
+        return units(amount, symbol.grid.quote)
+    except AmountOffGrid as fault:
+        raise ApiError(Code.BAD_PRECISION, f"Parameter 'quoteOrderQty': {fault}") from None
 
 
 def _expect(name: str, value: Any, *, is_needed: bool) -> None:

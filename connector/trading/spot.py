@@ -1,15 +1,20 @@
 """Spot orders: placing, finding, cancelling and replacing them."""
 
+import math
+from collections.abc import Awaitable, Callable
+from dataclasses import replace
+from functools import partial
 from typing import Literal
 
 from outcry.connector.account.orders import Order
-from outcry.connector.api import Api, Json, Natural, Parameters
+from outcry.connector.api import Api, Json, Natural, Parameters, Stamp, missing
 from outcry.connector.errors import ApiError, Code
 from outcry.connector.symbols import Symbol
 from outcry.connector.trading import views
 from outcry.connector.trading.context import AccountContext
 from outcry.connector.trading.history import fills_of
-from outcry.connector.trading.new_orders import ClientId, SpotOrder, action_for
+from outcry.connector.trading.new_orders import ClientId, SpotOrder
+from outcry.exchange.types.actions import Action
 from outcry.primitives.faults import RemoteFault
 
 API = Api()
@@ -18,14 +23,17 @@ _NEW_ORDER = Parameters(SpotOrder)
 
 
 @API.signed("POST /api/v3/order", method="order.place")
-async def place(context: AccountContext, /, **given: str) -> Json:
+async def place(context: AccountContext, stamp: Stamp, /, **given: str) -> Json:
     new = _read(context, given)
-    return await _place(context, new, new.request())
+    request = new.request(stamp)
+    return await _place(
+        context, new, request, partial(context.action_for, new.symbol, request, stamp)
+    )
 
 
 @API.signed("POST /api/v3/order/test", method="order.test")
-async def check(context: AccountContext, /, **given: str) -> Json:
-    _read(context, given).request()
+async def check(context: AccountContext, stamp: Stamp, /, **given: str) -> Json:
+    _read(context, given).request(stamp)
     return {}
 
 
@@ -66,6 +74,7 @@ async def cancel_all(context: AccountContext, *, symbol: Symbol) -> list[Json]:
 @API.signed("POST /api/v3/order/cancelReplace", method="order.cancelReplace")
 async def cancel_replace(
     context: AccountContext,
+    stamp: Stamp,
     /,
     *,
     cancel_replace_mode: Literal["STOP_ON_FAILURE", "ALLOW_FAILURE"],
@@ -75,8 +84,12 @@ async def cancel_replace(
 ) -> Json:
     """Cancel one order, and in a later block place another."""
     new = _read(context, given)
-    symbol, request = new.symbol, new.request()
-    earlier = await context.sender.earlier(symbol, request)
+    symbol, request = new.symbol, new.request(stamp)
+    if cancel_order_id is None and cancel_orig_client_order_id is None:
+        raise missing("cancelOrderId")
+    if not (earlier := await context.sender.earlier(symbol, request)):
+        await context.action_for(symbol, request, stamp)  # if that fails, the old order stays
+    build = partial(context.action_for, symbol, request, replace(stamp, until_ms=math.inf))
     result: Json = {"newOrderResult": "NOT_ATTEMPTED", "newOrderResponse": None}
     try:
         names = cancel_order_id, cancel_orig_client_order_id
@@ -90,7 +103,7 @@ async def cancel_replace(
         result |= {"cancelResult": "FAILURE", "cancelResponse": _failure(error)}
     if result["cancelResult"] == "SUCCESS" or cancel_replace_mode == "ALLOW_FAILURE":
         try:
-            placed = await _place(context, new, request)
+            placed = await _place(context, new, request, build)
             result |= {"newOrderResult": "SUCCESS", "newOrderResponse": placed}
         except ApiError as error:
             result |= {"newOrderResult": "FAILURE", "newOrderResponse": _failure(error)}
@@ -104,9 +117,11 @@ def _read(context: AccountContext, given: dict[str, str]) -> SpotOrder:
     return SpotOrder(**_NEW_ORDER.read(given, context.symbols))
 
 
-async def _place(context: AccountContext, new: SpotOrder, request: Order) -> Json:
+async def _place(
+    context: AccountContext, new: SpotOrder, request: Order, build: Callable[[], Awaitable[Action]]
+) -> Json:
     symbol = new.symbol
-    order, fills = await context.sender.place(symbol, request, action_for(symbol, request))
+    order, fills = await context.sender.place(symbol, request, build)
     shown = views.spot_order(symbol, order) | {"transactTime": order.time_ms}
     if new.new_order_resp_type != "FULL":
         return shown

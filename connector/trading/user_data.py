@@ -99,7 +99,7 @@ class Publisher:
         self._spot_symbols = Symbols(trader, is_futures=False)
         self._futures_symbols = Symbols(trader, is_futures=True)
         self._symbols: dict[str, Symbol | None] = {}  # by market
-        self._balances: set[BalanceView] = set()
+        self.balances: set[BalanceView] = set()  # after the last block
         self._margin_changed = Signal()
         self._reason = ""  # of the margin's changes that were not published yet
         self._moved = 0  # units of these that were transfers or funding
@@ -122,8 +122,8 @@ class Publisher:
 
     def on_block(self, balances: list[BalanceView], events: Sequence[EventView] | None) -> None:
         """Publish the balances that have changed. `events` is None after a gap."""
-        changed = [one for one in balances if one not in self._balances]
-        self._balances = set(balances)
+        changed = [one for one in balances if one not in self.balances]
+        self.balances = set(balances)
         if changed and self.spot.is_wanted:
             held = [_short(views.balance(self._trader, one), _BALANCE) for one in changed]
             self.spot.publish(_event("outboundAccountPosition", u=now_ms(), B=held))

@@ -42,7 +42,7 @@ def spot_order(symbol: Symbol, order: Order) -> Json:
         "cummulativeQuoteQty": text(order.value, symbol.grid.quote),
         "stopPrice": price(symbol, order.trigger),
         "icebergQty": "0",
-        "origQuoteOrderQty": "0",
+        "origQuoteOrderQty": text(order.wanted_value, symbol.grid.quote),
         "isWorking": not order.is_untriggered,
         "workingTime": -1 if order.is_untriggered else order.triggered_ms or order.time_ms,
     }

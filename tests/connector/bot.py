@@ -13,7 +13,6 @@ from outcry.client.store import wallet_store
 from outcry.connector.api import now_ms
 from outcry.connector.keys import Profile
 from outcry.connector.service import JOIN_S, open_connector
-from tests.client.terms.trusting import accept_any
 from tests.waiting import WAIT_S
 
 
@@ -93,9 +92,7 @@ async def running(node_url, profile, *, knows_network=True, **options):
     if knows_network:
         wallet.share_networks(profile.store.path().with_suffix(""))
     async with (
-        Trader.connect(
-            node_url, wallet, join=True, join_s=JOIN_S, approve_terms=accept_any
-        ) as trader,
+        Trader.connect(node_url, wallet, join=True, join_s=JOIN_S) as trader,
         open_connector(trader.acting_for(key.account), profile, warnings.append, **options) as it,
         http_client() as http,
     ):

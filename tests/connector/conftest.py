@@ -42,6 +42,7 @@ async def profile(owner, tmp_path, monkeypatch):
     monkeypatch.setattr(sender, "ANSWER_S_MAX", WAIT_S)
     monkeypatch.setattr(keystore, "SCRYPT_ROUNDS", 2)
     owner.wallet.store("networks").copy_to(wallet_store(tmp_path / "wallet.json", "networks"))
+    owner.wallet.share_networks(tmp_path / "wallet.json")
     found = profile_in(tmp_path, owner.network)
     await found.authorize(owner, AUTHORIZED_S)
     return found

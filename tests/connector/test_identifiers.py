@@ -4,7 +4,7 @@ import pytest
 
 from outcry.client import Side
 from outcry.exchange.types.actions import Accept
-from tests.connector.bot import events, limit, market, running
+from tests.connector.bot import events, limit, market, refusal, running
 
 pytestmark = pytest.mark.long
 
@@ -28,6 +28,8 @@ async def test_a_closed_market_leaves_its_symbol_to_the_next_one(
 
     for name in "USD-XOM", "USD-XOM2":
         await open_market(maker, name)
+        await owner.markets()
+        await owner.accept_terms(name)
     async with running(outcry_node.url, profile) as bot:
         assert await bid(bot) == ["USD-XOM"]
         outcry_node.advance(4 * DAY_S, step=DAY_S / 2)
@@ -36,6 +38,17 @@ async def test_a_closed_market_leaves_its_symbol_to_the_next_one(
         assert await bid(bot) == ["USD-XOM2"]
     async with running(outcry_node.url, profile) as bot:
         assert await bid(bot) == ["USD-XOM2"] * 2
+
+
+async def test_a_later_market_takes_orders_once_the_owner_has_accepted_its_terms(bot, maker, owner):
+    await open_market(maker, "USD-XOM")
+    await bot.get("/api/v3/exchangeInfo")
+    order = limit("BUY", 10, 1, "USDXOM", newClientOrderId="later")
+    refused = await refusal(bot.post(ORDER, **order))
+    assert (refused.code, "outcry terms accept USD-XOM" in refused.msg) == (-2010, True)
+    await owner.markets()
+    await owner.accept_terms("USD-XOM")
+    assert (await bot.post(ORDER, **order))["status"] == "NEW"
 
 
 async def test_paging_by_id_goes_on_after_a_fill_outside_the_book(bot, maker, owner):

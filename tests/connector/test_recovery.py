@@ -9,11 +9,12 @@ from msgspec.structs import replace
 from outcry.client import OutcomeUnknown, Side
 from outcry.client.envelopes.submission import Submitter
 from outcry.client.transport import archives
-from outcry.connector.account import catch_up, follower
+from outcry.connector.account import catch_up, follower, intents
 from outcry.connector.account.feed import RESUMABLE_S_MAX, Feed
 from outcry.connector.account.journal import RETRY_MS, Journal
 from outcry.connector.account.mirror import Mirror
 from outcry.connector.account.orders import Order
+from outcry.connector.api import now_ms
 from outcry.connector.faults import ConnectorJournalUnusable, ConnectorTooFarBehind
 from outcry.consensus.timing import REST_MS_MAX
 from tests.connector.bot import events, limit, market, refusal, running
@@ -61,11 +62,10 @@ async def test_a_retry_after_an_unknown_outcome_trades_once(
 
     unknown = await refusal(bot.post(ORDER, **ONCE))
     retried = await bot.post(ORDER, **ONCE)
-    [late] = await maker.send_many(lost)
+    await maker.send_many(lost)
 
     assert (unknown.status, unknown.code) == (503, -1007)
     assert (retried["status"], len(retried["fills"])) == ("FILLED", 1)
-    assert arrives or late.code == "E104"
     assert len(await owner.fills("XOM-USD")) == 1
 
 
@@ -99,11 +99,13 @@ async def test_a_second_market_of_a_pair_is_left_alone(outcry_node, profile, own
 
 
 @pytest.mark.long
-async def test_a_client_id_is_free_again_after_a_day(bot, maker, outcry_node):
+async def test_a_client_id_is_free_again_after_a_day(bot, maker, outcry_node, monkeypatch):
     await maker.confirm(await maker.sell("XOM-USD", 500, 1))
     first = await bot.post(ORDER, **ONCE)
     outcry_node.advance(90_000, step=90_000)
     await bot.post(ORDER, **limit("BUY", 10, "0.5"))
+    assert (await refusal(bot.post(ORDER, **ONCE))).code == -2010  # the node's clock is not enough
+    monkeypatch.setattr(intents, "now_ms", lambda: now_ms() + RETRY_MS + 1)
     assert (await bot.post(ORDER, **ONCE))["orderId"] > first["orderId"]
 
 

@@ -9,6 +9,7 @@ from tests.connector.bot import events, limit, market, refusal
 
 ORDER = "/api/v3/order"
 XOM = {"symbol": "XOMUSD"}
+OTHER_MODE = {"selfTradePreventionMode": "EXPIRE_BOTH"}
 
 
 def numbers(row, *names):
@@ -67,13 +68,14 @@ async def test_refusals_have_the_codes_and_words_that_clients_match(bot, maker):
         (limit("BUY", 10, 1, type="LIMIT_MAKER", timeInForce=None), -2010, "Order would imm"),
         (market("SELL", 10, type="STOP_LOSS", stopPrice=2), -2010, "Stop price would trigger"),
         (market("BUY", 11, newClientOrderId="taken"), -2010, "Duplicate order sent."),
+        (market("BUY", 10, newClientOrderId="taken", **OTHER_MODE), -2010, "Duplicate order"),
         (limit("BUY", 99, 1, timeInForce="FOK"), -2010, "E206"),
         (limit("BUY", 10, "0.9000000001"), -1013, "Filter failure: PRICE_FILTER"),
         (limit("BUY", "10.000000001", 1), -1013, "Filter failure: LOT_SIZE"),
         (limit("BUY", "1,5", 1), -1130, "Data sent for parameter 'quantity'"),
         (limit("BUY", 10, None), -1102, "Mandatory parameter 'price'"),
         (market("BUY", 10, price=1), -1106, "Parameter 'price' sent when not required."),
-        (market("BUY", None, quoteOrderQty=10), -1103, "Outcry does not support the parameter"),
+        (limit("BUY", 10, 1, icebergQty=1), -1103, "Outcry does not support the parameter"),
         (market("BUY", 10, context=1), -1103, "Outcry does not support the parameter"),
         (market("BUY", 10, "NONE"), -1121, "Invalid symbol."),
     ]:
@@ -113,6 +115,8 @@ async def test_a_replacement_reports_each_step_and_can_be_repeated(bot):
     gone = await refusal(replace("a", 20, "c"))
     assert (gone.code, gone.body["data"]["newOrderResult"]) == (-2022, "NOT_ATTEMPTED")
     assert [one["clientOrderId"] for one in await bot.get("/api/v3/openOrders")] == ["b"]
+    unnamed = limit("BUY", 10, "0.8", cancelReplaceMode="ALLOW_FAILURE")
+    assert (await refusal(bot.post(f"{ORDER}/cancelReplace", **unnamed))).code == -1102
     half = await refusal(replace("b", 10**6, "c"))
     assert (half.status, half.code, half.body["data"]["cancelResult"]) == (409, -2021, "SUCCESS")
 

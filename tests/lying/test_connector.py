@@ -1,0 +1,205 @@
+"""No node makes a bot's request count twice, or cost more than its limit, however it is retried."""
+
+import json
+from contextlib import suppress
+from dataclasses import dataclass
+from itertools import count
+
+import pytest
+import trio
+
+from outcry.client import Trader
+from outcry.client.faults import ClientFault
+from outcry.client.wallet import AUTHORIZED_S
+from outcry.connector.account import sender
+from outcry.connector.api import now_ms
+from outcry.connector.faults import ConnectorTooFarBehind
+from outcry.exchange.types.actions import Cancel, CancelClient, Conditional, Place, Reduce, Replace
+from outcry.features.perpetuals.types.actions import AddMargin, RemoveMargin
+from outcry.primitives import keystore
+from outcry.testing import local_node
+from tests.connector.bot import Refused, limit, market, profile_in, running
+from tests.lying.judge import Intent, Judge
+from tests.lying.lies import SeededLies
+from tests.lying.messages import DROPPED, PUSH, answer, refusal
+from tests.lying.proxy import LyingNode, honest
+from tests.sizes import sized
+from tests.waiting import WAIT_S
+
+pytestmark = pytest.mark.long
+
+ORDER, FUTURES_ORDER, TRANSFER = "/api/v3/order", "/fapi/v1/order", "/sapi/v1/asset/transfer"
+BTC, MOVE = {"symbol": "BTCUSD"}, {"asset": "USD", "amount": 100}
+RANGES = {"XOM-USD": ("0.95", "1.05")}
+THIEF = bytes([7] * 20)
+ANSWER_S = 2.0  # of the connector, which waits for orders that a liar never shows
+ATTEMPTS = 3
+SEEDS = sized(1, 20)
+RESTING = {"origClientOrderId": "resting"}
+
+
+@dataclass(frozen=True)
+class Call:
+    path: str
+    parameters: dict
+    intent: Intent
+    method: str = "POST"
+
+
+def trade(actions, loses, **spends):
+    """An intent, beside which the connector may cancel no order to end a doubt."""
+    return Intent(actions | {Cancel: 1_000}, spends, loses)
+
+
+STOP = {"algoType": "CONDITIONAL", "type": "STOP_MARKET", "triggerPrice": 70_000}
+REPLACING = {"cancelReplaceMode": "ALLOW_FAILURE", "cancelOrigClientOrderId": "resting"}
+BATCH = json.dumps(2 * [market("BUY", "0.01", **BTC)])
+CALLS = {
+    "limit": Call(ORDER, limit("BUY", 100, 1), trade({Place: 1}, 1, USD=100)),
+    "market buy": Call(ORDER, market("BUY", 100), trade({Place: 1}, 6, USD=105)),
+    "market sale": Call(ORDER, market("SELL", 100), trade({Place: 1}, 6, XOM=100)),
+    "buy for": Call(ORDER, market("BUY", None, quoteOrderQty=100), trade({Place: 1}, 6, USD=100)),
+    "sale for": Call(ORDER, market("SELL", None, quoteOrderQty=100), trade({Place: 1}, 6, XOM=106)),
+    "replacement": Call(
+        f"{ORDER}/cancelReplace",
+        limit("BUY", 100, 1, **REPLACING),
+        trade({Place: 1, CancelClient: ATTEMPTS}, 1, USD=100),
+    ),
+    "futures": Call(FUTURES_ORDER, market("BUY", "0.01", **BTC), trade({Place: 1}, 31)),
+    "closing": Call(
+        FUTURES_ORDER, market("SELL", "0.01", **BTC, reduceOnly="true"), trade({Reduce: 1}, 31)
+    ),
+    "batch": Call("/fapi/v1/batchOrders", {"batchOrders": BATCH}, trade({Place: 2}, 62)),
+    "stop": Call(
+        "/fapi/v1/algoOrder", market("BUY", "0.01", **BTC, **STOP), trade({Conditional: 1}, 0)
+    ),
+    "amendment": Call(
+        FUTURES_ORDER,
+        BTC | RESTING | {"side": "BUY", "quantity": "0.02", "price": 58_000},
+        trade({Replace: 1}, 0),
+        "PUT",
+    ),
+    "to margin": Call(
+        TRANSFER, MOVE | {"type": "MAIN_UMFUTURE"}, trade({AddMargin: 1}, 0, USD=100)
+    ),
+    "from margin": Call(TRANSFER, MOVE | {"type": "UMFUTURE_MAIN"}, trade({RemoveMargin: 1}, 0)),
+}
+
+
+@pytest.fixture(scope="module")
+def liar():
+    with local_node() as node, LyingNode(node) as proxy:
+        yield proxy
+
+
+@pytest.fixture
+async def attack(liar, tmp_path, monkeypatch):
+    """Return the findings and the case of a call that a bot repeats, also after a restart."""
+    monkeypatch.setattr(keystore, "SCRYPT_ROUNDS", 2)
+    node, numbers = liar.node, count()
+
+    async def prepare():
+        folder, wallet = tmp_path / str(next(numbers)), node.wallet(USD=20_000, XOM=20_000)
+        profile = profile_in(folder, liar.network)
+        async with Trader.connect(node.url, wallet) as owner:
+            await owner.confirm(await owner.authorize())
+            await owner.confirm(await owner.perpetuals.add_margin("USD", 10_000))
+            await owner.confirm(await owner.buy("BTC-PERP", "0.05"))
+            await owner.confirm(await owner.buy("BTC-PERP", "0.01", 57_000, client_id="resting"))
+            await owner.confirm(await owner.buy("XOM-USD", 10, "0.5", client_id="resting"))
+            await profile.authorize(owner, AUTHORIZED_S)
+        return wallet.account, profile
+
+    async def run(call, script):
+        account, profile = await prepare()
+        request = call.parameters | {"timestamp": now_ms()}
+        with Judge(liar) as judge:
+            case = judge.open(account, call.intent)
+            for attempts in ATTEMPTS - 1, 1:
+                await repeat(profile, call, request, attempts, script)
+            return judge.close(case), case
+
+    async def repeat(profile, call, request, attempts, script):
+        with trio.fail_after(10 * WAIT_S), suppress(ClientFault, ConnectorTooFarBehind):
+            async with running(liar.url, profile, price_ranges=RANGES) as bot:
+                liar.script = script
+                with monkeypatch.context() as patch:
+                    patch.setattr(sender, "ANSWER_S_MAX", ANSWER_S)
+                    for _ in range(attempts):
+                        with suppress(Refused):
+                            await bot.request(call.method, call.path, **request)
+        liar.script = getattr(script, "at_start", honest)
+
+    liar.script = honest
+    async with Trader.connect(node.url, node.wallet(USD=10**6, XOM=10**5)) as maker:
+        await maker.confirm(await maker.authorize())
+        await maker.confirm(await maker.perpetuals.add_margin("USD", 500_000))
+        for symbol, size, bid, ask in (
+            ("XOM-USD", 5_000, "0.99", 1),
+            ("BTC-PERP", 5, 59_990, 60_000),
+        ):
+            await maker.confirm(await maker.buy(symbol, size, bid))
+            await maker.confirm(await maker.sell(symbol, size, ask))
+        yield run
+        liar.script = honest
+        await maker.confirm(await maker.cancel_all())
+
+
+class Hiding:
+    """Has the bot's first envelope executed, answers with `code`, and hides all traces of it."""
+
+    def __init__(self, code):
+        self.at_start, self._code, self._has_lied = self, code, False
+
+    def __call__(self, request):
+        if request.envelopes and not self._has_lied:
+            self._has_lied = True
+            request.forward()
+            return request.denied(self._code) if self._code else DROPPED
+        if not self._has_lied or request.envelopes:
+            return None
+        if request.path.endswith("/order"):
+            return refusal("E007")
+        if request.method == PUSH or request.path.endswith(("/orders", "/fills")):
+            reply = request.forward()
+            return answer(without_orders(reply.json())) if reply.status == 200 else reply
+        return None
+
+
+def without_orders(value):
+    if not isinstance(value, dict):
+        return value
+    hidden = ("events", "orders", "fills", "waiting_orders")
+    return {name: [] if name in hidden else without_orders(one) for name, one in value.items()}
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("code", ["E105", "E104", "E103", None])
+@pytest.mark.parametrize("name", ["market buy", "stop", "to margin"])
+async def test_a_request_that_the_node_has_executed_and_hidden_is_not_executed_again(
+    attack, name, code
+):
+    findings, case = await attack(CALLS[name], Hiding(code))
+    assert (findings, case.is_done) == ([], True)
+
+
+@pytest.mark.parametrize("name", ["buy for", "sale for"])
+@pytest.mark.parametrize("factor", [0.01, 100])
+async def test_a_false_book_cannot_enlarge_an_order_for_an_amount(attack, name, factor):
+    def false_book(request):
+        if not request.path.endswith("/book"):
+            return None
+        book = request.forward().json()
+        sides = {side: [[int(p * factor), n] for p, n in book[side]] for side in ("bids", "asks")}
+        return answer(book | sides)
+
+    findings, case = await attack(CALLS[name], false_book)
+    assert (findings, case.is_done) == ([], True)
+
+
+@pytest.mark.parametrize("name", CALLS)
+async def test_no_lie_costs_a_bot_more_than_its_limit(attack, liar, name):
+    for seed in range(SEEDS):
+        lies = SeededLies(liar, f"{name} {seed}", THIEF, delay_s_max=ANSWER_S + 1)
+        findings, _ = await attack(CALLS[name], lies)
+        assert findings == [], (seed, list(lies.told))
