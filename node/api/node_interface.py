@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from contextlib import AbstractContextManager
-from typing import Protocol
+from typing import NamedTuple, Protocol
 
 from outcry.answers.node import Status
 from outcry.answers.orders import EnvelopeStatus
@@ -23,6 +23,16 @@ from outcry.node.telemetry.metrics import Metric
 from outcry.node.telemetry.status import Settled
 from outcry.primitives.faults import RemoteFault
 from outcry.storage import Index
+
+
+class Checkpointed(NamedTuple):
+    """The state root after the block at `height`, and the parts that it is the digest of."""
+
+    height: int
+    root: bytes
+    accounts_root: bytes
+    history: bytes
+    counters: bytes
 
 
 class NodeInterface(Protocol):
@@ -69,6 +79,10 @@ class NodeInterface(Protocol):
     @property
     def anchored(self) -> Settled:
         """The heights at which the vault's rollup blocks were cut, light ones included."""
+
+    @property
+    def checkpointed(self) -> Checkpointed | None:
+        """The newest executed state that validators sign; None before the first since the start."""
 
     def checkpoint(self, height: int) -> CheckpointCertificate | None:
         """The validators' signatures under the state root at a height, if they were seen lately."""

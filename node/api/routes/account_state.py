@@ -2,6 +2,7 @@
 
 from typing import Final
 
+import msgspec
 import trio
 
 from outcry.answers import accounts
@@ -201,8 +202,12 @@ def account_proof(node: NodeInterface, address: bytes) -> accounts.ProofView:
 async def signed_proof(node: NodeInterface, address: bytes) -> accounts.SignedProofView:
     """As of the next state that validators sign, which they do every few heights.
 
+    If no account has changed since the last one, that will do, so an idle network answers at once.
+    But the fee account's proof always has new counters, because programs ask for it to read them.
     Errors: `UnknownAccount`.
     """
+    if address != node.exchange.genesis.fee_account and (signed := _last_signed(node, address)):
+        return signed
     while True:
         proof = account_proof(node, address)
         if node.checkpoint(proof.height) is None:
@@ -221,6 +226,17 @@ async def _at_next_checkpoint(node: NodeInterface, address: bytes) -> accounts.P
             node.want_checkpoint()
             await trio.sleep(_LOOK_S)
     return proofs[0]
+
+
+def _last_signed(node: NodeInterface, address: bytes) -> accounts.SignedProofView | None:
+    """An account's proof under the last signed root, if that has the present accounts."""
+    proof, last = account_proof(node, address), node.checkpointed
+    if last is None or hexed(last.accounts_root) != proof.accounts_root:
+        return None
+    if any(map(node.checkpoint, range(last.height + 1, proof.height + 1))):
+        return None  # a client may have seen that one, and refuse an older one
+    parts = {name: hexed(getattr(last, name)) for name in ("root", "history", "counters")}
+    return with_signatures(node, msgspec.structs.replace(proof, height=last.height, **parts))
 
 
 def with_signatures(

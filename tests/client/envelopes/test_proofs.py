@@ -6,6 +6,7 @@ from typing import Any, TypeVar
 
 import msgspec
 import pytest
+import trio
 
 from outcry.client import AccountUnproven, Trader, Viewer, Wallet, synchronous
 from outcry.client.envelopes.proofs import Proofs
@@ -130,3 +131,15 @@ def test_a_node_whose_clock_stands_proves_the_very_next_checkpoint(outcry_node: 
             viewer.proven_counter("none")
             outcry_node.advance(0)
             assert outcry_node.height < height + 3 * CHECKPOINT_HEIGHTS
+
+
+async def test_an_idle_network_proves_an_account_without_further_blocks(outcry_node):
+    account = outcry_node.wallet(USD=5).account
+    async with Viewer.connect(outcry_node.url) as viewer:
+        first = await viewer.proven_account(account)
+        await trio.to_thread.run_sync(outcry_node.advance, 0)
+        height = outcry_node.height
+        assert await viewer.proven_account(account) == first
+        assert outcry_node.height == height > first.height
+        await trio.to_thread.run_sync(lambda: outcry_node.deposit(account, USD=1))
+        assert max((await viewer.proven_account(account)).free) == 6_000_000

@@ -238,6 +238,8 @@ class LocalNode:
     async def vault_window(self, _token: int) -> None:
         """Its vault has no window."""
 
+    checkpointed = None
+
     def checkpoint(self, height: int) -> CheckpointCertificate | None:
         """The founders have always signed the present state already."""
         root = self.exchange.root
