@@ -88,7 +88,8 @@ def move(
             moved = await moving.move(old, new, path, say, allow_unrecorded=allows_unrecorded())
             if any(part.deposited for part in moved):
                 with if_unfinished("the money has moved; to trade there: outcry wallet authorize"):
-                    await new.confirm(await new.authorize())
+                    if sent := await new.authorize_if_new():
+                        await new.confirm(sent)
             return moved
 
     with waiting_may_end("the same command"):

@@ -34,7 +34,7 @@ from outcry.client.store import RecordStore
 from outcry.client.trader import Trader
 from outcry.client.transport.polling import poll
 from outcry.client.viewer import Viewer
-from outcry.client.wallet import Wallet
+from outcry.client.wallet import SCOPE_DEFAULT, Wallet
 from outcry.exchange.types.successor import MOVED, Moving
 from outcry.primitives.faults import LocalFault
 
@@ -161,10 +161,10 @@ async def move(
     if not progress.is_closed:
         on_step("closing the account")
         store.put(path.name, progress)
-        await old.confirm(await old.authorize())
         await old._prepare_closing(on_step)
+        closing = await old._with_scope(SCOPE_DEFAULT)
         is_overridden = type(old).close is not Trader.close  # by a released subclass
-        await old.confirm(await (old.close() if is_overridden else old.close_account()))
+        await old.confirm(await (closing.close() if is_overridden else closing.close_account()))
         progress.is_closed = True
         store.put(path.name, progress)
     if progress.parts is None:

@@ -25,6 +25,7 @@ from outcry.cli.routing import addresses
 from outcry.cli.wallet.api_key import api_key
 from outcry.cli.wallet.ended import mark_as_ended, print_ended
 from outcry.cli.wallet.files import import_key, new, new_key, recover, show
+from outcry.cli.wallet.held import HeldUnits, proven_units, told_units
 from outcry.cli.wallet.other_chains import (
     ChainTransfer,
     TransferOptions,
@@ -105,11 +106,17 @@ def balance(options: TraderOptions, evm: EvmOption = "", chains: ChainsOption = 
         for find in wallet_remarks:
             remarks += await find(trader.wallet, options.wallet, chains)
         needs_account = not (evm or remarks)
-        rows, coin = await _balances(trader, with_chain=bool(evm), needs_account=needs_account)
+        held = await told_units(trader, needs_account=needs_account)
+        proven = None if is_stopped or not held else await proven_units(trader)
+        rows, coin = await _balances(
+            trader, held if proven is None else proven, with_chain=bool(evm)
+        )
         if is_stopped:
             await mark_as_ended(rows, trader, chain)
         found = {"address": checksum_address(trader.address), "coin": coin, "tokens": rows}
-        return found | {"stopped": is_stopped} | remark_fields(remarks)
+        return (
+            found | {"stopped": is_stopped, "proven": proven is not None} | remark_fields(remarks)
+        )
 
     with money_may_be_left():
         result = as_trader(options, work, evm)
@@ -129,25 +136,17 @@ def balance(options: TraderOptions, evm: EvmOption = "", chains: ChainsOption = 
 
 
 async def _balances(
-    trader: "Trader", *, with_chain: bool, needs_account: bool
+    trader: "Trader", held: HeldUnits, *, with_chain: bool
 ) -> tuple[list[dict[str, Any]], str | None]:
     from decimal import Decimal
 
-    from outcry.client import RefusedByNode, text
+    from outcry.client import text
     from outcry.client.evm.chain import BROKEN_TOKEN_FAULTS
 
-    try:
-        held = {item.token: item for item in await trader.all_balances()}
-    except RefusedByNode as fault:
-        if fault.code != "E108" or needs_account:
-            raise
-        held = {}  # nothing was deposited yet, so only chains have balances
     rows = []
     for number, token in trader.known_tokens.items():
-        item = held.get(number)
         row: dict[str, Any] = {"token": token.symbol, "chain": None}
-        row["free"] = text(item.free if item else 0, token)
-        row["reserved"] = text(item.reserved if item else 0, token)
+        row["free"], row["reserved"] = (text(units, token) for units in held.get(number, (0, 0)))
         if with_chain:
             scale = trader.known_tokens.contracts[number].scale
             with suppress(*BROKEN_TOKEN_FAULTS if number in trader.known_tokens.later else ()):

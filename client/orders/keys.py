@@ -15,6 +15,9 @@ from outcry.client.wallet import AUTHORIZED_S, SCOPE_DEFAULT
 from outcry.exchange.envelope import NOBODY, Scope
 from outcry.exchange.types.faults import KeyNotAuthorized
 from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.hashing import digest
+
+SPARE_KEY_S = 600  # the lifetime of a key that acts where the trading key lacks the scope
 
 
 class Keys(Renewing):
@@ -22,6 +25,7 @@ class Keys(Renewing):
 
     address: bytes
     _number: int
+    _is_insisting: bool
     _joiner: Joiner | None
 
     async def authorize(
@@ -80,6 +84,30 @@ class Keys(Renewing):
             )
         wanted = held._replace(scope=(held.scope or SCOPE_DEFAULT) | more)
         return await self._grant(self.wallet.trading.public, wanted, valid_s)
+
+    async def _with_scope(self, scope: Scope) -> Self:
+        """Return a trader whose key has `scope`, without widening the wallet's trading key.
+
+        Unless that has it, a spare key acts for some minutes. It follows from the EVM key, so it is
+        stored nowhere, and a thief of the trading key gains nothing.
+        """
+        if self.acts_for_others or await self._has_scope(self.wallet.trading.public, scope):
+            return self
+        secret = self.wallet.evm.secret
+        spare = SigningKey(digest("outcry/spare-key/1", self.network, secret, bytes([scope])))
+        if not await self._has_scope(spare.public, scope, for_s=SPARE_KEY_S // 2):
+            owner = copy(self)
+            owner._number = 0  # a key's account cannot change, so it is for all of them
+            await owner.confirm(await owner.authorize(scope, SPARE_KEY_S, spare.public))
+        return self._signing_with(spare)
+
+    async def _has_scope(self, key: bytes, scope: Scope, for_s: int = 0) -> bool:
+        """Whether the node says that a key has a scope for that long, or no key is needed."""
+        if self._is_insisting:
+            return True
+        until_ms = (await self.status()).time_ms + 1_000 * for_s
+        known = (await self.account(self.address)).key(key)
+        return known is not None and not scope & ~known.scope and known.expires_ms > until_ms
 
     def _signing_with(self, key: SigningKey) -> Self:
         """Return a trader for the same account whose envelopes another key of the owner signs."""

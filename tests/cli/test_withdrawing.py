@@ -167,7 +167,7 @@ def test_a_trading_key_never_signs_it_again(owner, monkeypatch):
     with monkeypatch.context() as patch:
         patch.setattr(Nodes, "get_each", no_answers)
         patch.setattr(Viewer, "envelope", nonce_taken)
-        with pytest.raises(RefusedByNode, match="refused when its turn came"):
+        with pytest.raises(OutcomeUnknown, match="its nonce is used"):
             owner.confirm(first)
     monkeypatch.setattr(Viewer, "status", older)
     with withdrawing(owner) as sent:

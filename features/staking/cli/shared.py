@@ -101,8 +101,11 @@ def check_least(path: Path, stake: str, node: str) -> None:
 
 async def staker(trader: "Trader") -> "Trader":
     """The same trader with a key that may stake. The wallet's trading key keeps its scope."""
+    from outcry.client import Scope
+
+    _ = trader.staking  # raises `NoStaking`
     with progress("authorizing a key for this command"):
-        return await trader.validators._staker()
+        return await trader._with_scope(Scope.STAKE)
 
 
 async def stake_if_known(viewer: "Viewer", who: str) -> "ValidatorStakeView | None":

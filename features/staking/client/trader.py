@@ -1,7 +1,7 @@
 """The actions of operators and delegators."""
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from outcry.client import amounts
 from outcry.client.amounts import Amount
@@ -20,13 +20,6 @@ from outcry.features.staking.types.admission import AdmitValidator, SetAdmission
 from outcry.features.staking.types.ballots import CHOICES_ITEMS_MAX, SetBallot
 from outcry.features.staking.types.delegation import Delegate, SetCommission, Unbond
 from outcry.features.staking.types.errors import AlreadyRegistered, BallotSize
-from outcry.primitives.ed25519 import SigningKey
-from outcry.primitives.hashing import digest
-
-if TYPE_CHECKING:
-    from outcry.client.trader import Trader
-
-SPARE_KEY_S: Final = 600  # the lifetime of the key with which commands stake and vote
 
 _ADDRESS_CHARS: Final = 42  # no name is that long
 
@@ -181,33 +174,10 @@ class StakingTrader(StakingViewer, TraderNamespace):
 
         Errors: `KeyNotAuthorized` if the key was revoked.
         """
-        if await self._may_stake(self._client.wallet.trading.public):
-            return None
-        return await self._client._widen(Scope.STAKE, valid_s)
-
-    async def _staker(self) -> "Trader":
-        """A trader whose key may stake, without giving the wallet's trading key that right.
-
-        Unless that has it, a spare key acts for some minutes. It follows from the EVM key, so it is
-        stored nowhere, and a thief of the trading key gains nothing.
-        """
-        client, wallet = self._client, self._client.wallet
-        if client.acts_for_others or await self._may_stake(wallet.trading.public):
-            return client
-        spare = SigningKey(digest("outcry/staking-key/1", client.network, wallet.evm.secret))
-        if not await self._may_stake(spare.public, for_ms=SPARE_KEY_S * 1_000 // 2):
-            owner = client.subaccount(0)
-            await owner.confirm(await owner.authorize(Scope.STAKE, SPARE_KEY_S, spare.public))
-        return client._signing_with(spare)
-
-    async def _may_stake(self, key: bytes, for_ms: int = 0) -> bool:
-        """Whether the node says that a key may stake, or none is needed. Errors: `NoStaking`."""
         client, _ = self._client, self._client.staking
-        if client._is_insisting:
-            return True
-        time_ms = (await client.status()).time_ms
-        known = (await client.account(client.address)).key(key)
-        return bool(known and known.scope & Scope.STAKE and known.expires_ms > time_ms + for_ms)
+        if await client._has_scope(client.wallet.trading.public, Scope.STAKE):
+            return None
+        return await client._widen(Scope.STAKE, valid_s)
 
     async def _explain(self, action: Action, code: str) -> tuple[str, str] | None:
         staking = self._client.genesis.exchange.staking

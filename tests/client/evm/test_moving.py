@@ -57,7 +57,10 @@ class Both:
     async def _nothing(self, *_, **_how):
         return []
 
-    accounts = authorize = confirm = claim = is_claimed = wait_credited = _nothing
+    async def _with_scope(self, _scope):
+        return self
+
+    accounts = confirm = claim = is_claimed = wait_credited = _nothing
     _prepare_closing = _nothing
 
 
