@@ -35,7 +35,7 @@ def own_scope(trader):
 
 
 def test_neither_a_refused_vote_nor_a_delegation_widens_the_trading_key(owner, outcry):
-    assert "E195" in outcry("vote", "admission", "on").err
+    assert "E195" in outcry("vote", "admission", "required").err
     assert own_scope(owner) == SCOPE_DEFAULT
     assert outcry("stake", "delegate", "1000", "XOM", "--to", "v0").code == 0
     [spare] = [key for key in owner.account(owner.address).keys if key.scope & Scope.STAKE]
