@@ -130,8 +130,9 @@ class Limits:
             return Trusted(Fraction(own), None)
         market = self._known[number]
         if market.is_perpetual:
-            marks = await self.signed.marks()
-            return marks and Trusted(Fraction(marks.ticks.get(number, 0)), marks.height)
+            if (marks := await self.signed.marks()) is None:
+                return None
+            return Trusted(Fraction(marks.ticks.get(number, 0)), marks.height)
         if (rate := await self.trusted_rate(market.base, market.quote)) is None:
             return None
         return Trusted(rate.price * market.lot_units / market.tick_units, rate.height)

@@ -156,7 +156,7 @@ def test_the_orders_of_a_watched_account_are_shown_without_buttons(visit, other)
     press(page.get_by_role("dialog"), "Watch")
     other.confirm(other.place_when(other.order(MARKET, "sell", "5"), Trigger.FALLS, "0.2"))
     stop = orders(page, "Stop-loss", "Waiting")
-    expect(cell(stop, "Price")).to_have_text("Market if ≤ 0.2000")
+    expect(cell(stop, "Price")).to_have_text("0.1800 if ≤ 0.2000")
     expect(stop.get_by_role("button")).to_have_text(["Proof"])
     expect(page.get_by_role("button", name="Cancel all")).to_have_count(0)
 
@@ -187,7 +187,7 @@ def test_orders_of_which_the_stream_has_lost_the_news_are_found_again(sign_in, w
 
 def test_a_phone_places_moves_and_cancels_a_stop(sign_in, wallets, other):
     page = sign_in(wallet=next(wallets), path=PATH, screen=PHONE)
-    other.confirm(other.buy(MARKET, "1"))  # stops wait for the last price, so there has to be one
+    other.confirm(other.buy(MARKET, "1", "2"))  # stops wait for a last price, so there must be one
     form = Form(page)
     press(page, "Sell")
     form.choose("Market")

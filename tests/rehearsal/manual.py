@@ -121,7 +121,7 @@ NEW_WALLET = Command(_PAGE, "outcry wallet new")
 DEPOSIT_DOLLARS = Command(_PAGE, "outcry wallet deposit 1000 USD")
 DEPOSIT_TOKENS = Command(_PAGE, "outcry wallet deposit 10 XOM")
 SELL = Command(_PAGE, "outcry order place XOM-USD sell 5 …")
-BUY = Command(_PAGE, "outcry order place XOM-USD buy 5")
+BUY = Command(_PAGE, "outcry order place XOM-USD buy 5 … --lifetime ioc")
 WITHDRAW = Command(_PAGE, "outcry withdraw 100 USD --receive")
 
 _PAGE = "trading/chat.md"

@@ -66,7 +66,7 @@ class Confirmation:
             if options.as_json:
                 print_json(self.fields)
             raise typer.Exit
-        if not options.yes:
+        if not (options.yes or preview.needs_limit):  # that is asked about in any case
             confirm("Send it?")
 
     def _lines(self, preview: "FundPreview") -> Iterator[str]:

@@ -1,5 +1,6 @@
 """Buys shares from notes, once: all attempts at a purchase spend the same notes."""
 
+import dataclasses
 from collections.abc import Sequence
 from typing import Final
 
@@ -12,8 +13,8 @@ from outcry.features.funds.client.previews import (
     FundApproval,
     FundPreview,
     PurchaseRequest,
-    check_offer,
     check_shares,
+    limit_needed,
     purchase_warnings,
     tokens_of,
 )
@@ -95,11 +96,12 @@ class ShareBuyer(Shareholder):
             funds = await self._spendable(view, fees)
             shares = request.shares(view, funds) if begun.step is None else begun.step.shares
             offer = offer_for(view.assets(), shares, request.slippage_ppm)
+            needed = await limit_needed(self._viewer, self._wallet, request, view, offer)
             if approve is not None:
-                approve(
-                    await self._preview_purchase(request, view, shares, offer, fees, begun.step)
-                )
-            await check_offer(self._viewer, self._wallet, request, view, offer)
+                shown = await self._preview_purchase(request, view, shares, offer, fees, begun.step)
+                approve(dataclasses.replace(shown, needs_limit=needed))
+            if needed is not None:
+                self._viewer._limits.confirm(needed)
             while not (bought := await self._bought(begun)):
                 plans = (await self._plan_purchase(request, view, offer, fees, begun.step)).plans
                 if merges := [side for side, one in enumerate(plans) if one.proofs > 1]:

@@ -1,6 +1,6 @@
 """Takes a ticket for a note of the wallet, and finds it again after an interruption."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from outcry.client.trader import Trader
 from outcry.exchange.types.faults import InsufficientFunds
@@ -8,8 +8,8 @@ from outcry.features.funds.client.previews import (
     FundApproval,
     FundPreview,
     PurchaseRequest,
-    check_offer,
     check_shares,
+    limit_needed,
     purchase_warnings,
     tokens_of,
 )
@@ -64,9 +64,11 @@ class QueueJoiner(Shareholder):
             note = left or shield(self._viewing, fund.fund, shares)
             action = JoinQueue(fund.fund, shares, level, *offer, note.address, note.box)
             await _check(trader, request, fund, action, fees, funds)
+            needed = await limit_needed(trader, trader.wallet, request, fund, offer)
             if approve is not None:
-                approve(await self._preview(fund, action, fees))
-            await check_offer(trader, trader.wallet, request, fund, offer)
+                approve(replace(await self._preview(fund, action, fees), needs_limit=needed))
+            if needed is not None:
+                trader._limits.confirm(needed)
             if joined := await self._joined(trader, begun):  # while the user was deciding
                 return joined
             await trader._terms.require(fund_sheet(trader, fund))

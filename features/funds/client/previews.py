@@ -53,6 +53,7 @@ class FundPreview:
     offer: Pair | None = None
     wait_ms: int | None = None
     price_check: PriceCheck | None = None
+    needs_limit: LimitNeeded | None = None
 
 
 FundApproval = Callable[[FundPreview], None]
@@ -144,10 +145,10 @@ def _is_large_enough(fund: FundView, shares: int) -> bool:
     return shares > 0 and sum(units // max(1, size) for units, size in sizes) >= DEPOSIT_SIZES_MIN
 
 
-async def check_offer(
+async def limit_needed(
     viewer: Viewer, wallet: Wallet | None, request: PurchaseRequest, fund: FundView, offer: Pair
-) -> None:
-    """Check that no node has chosen what a purchase may pay. Errors: `LimitNeeded`.
+) -> LimitNeeded | None:
+    """The limit that a purchase lacks, if only a node vouches for what it may pay.
 
     No proof shows what a share is worth. So the buyer names an amount, and the pool has to be near
     a trusted price, which gives the offer that value.
@@ -162,15 +163,15 @@ async def check_offer(
         base, symbol = amounts.text(offer[0], grid.base), grid.quote.symbol
         terms = f"pay at most {base} {grid.base.symbol} and {grid.money_text(offer[1])}"
         own_amount = f'amount="{amount}", token="{symbol}"', f"{amount} {symbol} as the amount"
-        limits.confirm(LimitNeeded(lacking(f"shares of fund {fund.fund}"), terms, *own_amount))
-        return
+        return LimitNeeded(lacking(f"shares of fund {fund.fund}"), terms, *own_amount)
     own = None if request.fair_price is None else grid.price(request.fair_price)
     trusted, market = await limits.trusted_price(grid.market, own), viewer._known[grid.market]
     price = Fraction(root**2 * market.lot_units, market.tick_units << 192)
     room_ppm = max(ROOM_PPM, request.slippage_ppm)
     if trusted is None or abs(price - trusted.price) * PPM > trusted.price * room_ppm > 0:
         reason = lacking(grid.symbol, trusted, room_ppm)
-        limits.confirm(pool_price_needed(reason, grid, max(1, round(price))))
+        return pool_price_needed(reason, grid, max(1, round(price)))
+    return None
 
 
 async def _is_development(viewer: Viewer, wallet: Wallet | None) -> bool:

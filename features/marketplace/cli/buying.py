@@ -80,7 +80,7 @@ def buy(options: BuyOptions, number: ListingArgument) -> None:
             return
         if quote.listing.view.kind == "goods" and not address:
             raise typer.BadParameter("these goods are shipped; say where to with --address")
-        if not options.yes:
+        if not (options.yes or (quote.conversion and quote.conversion.needs_limit)):
             confirm("Buy it?")
         with progress("paying"):
             bought = await trader.marketplace.buy(

@@ -42,7 +42,7 @@ def test_a_limit_is_rounded_towards_the_price_but_not_across_it(price, bounds):
 def test_a_lone_offer_far_from_the_mark_is_not_taken(scene, side, other, price):
     scene.offer(other, "5", price)
     before = scene.free()
-    with pytest.raises(OrderRejected, match="filled nothing.*within its limit of") as refused:
+    with pytest.raises(OrderRejected, match=r"filled nothing.*within its limit of") as refused:
         scene.trader.confirm(getattr(scene.trader, side)(MARKET, "5"))
     assert refused.value.code == "E209"
     assert scene.free() == before

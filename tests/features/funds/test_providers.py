@@ -93,7 +93,7 @@ async def test_money_is_conserved_and_an_observer_does_no_better_than_the_score(
         await each(lambda one: one.funds.join(FUND, SHARES, PROVIDERS), providers)
         await until(partial(maker.funds.get, FUND), lambda now: now.shares == PROVIDERS * SHARES)
         await maker.confirm(
-            await maker.liquidity.convert(await maker.liquidity.quote(500, "USD", "XOM"))
+            await maker.liquidity.convert(await maker.liquidity.quote(500, "USD", "XOM", limit=450))
         )
         earned = (await maker.funds.get(FUND)).assets().proceeds(SHARES)
 

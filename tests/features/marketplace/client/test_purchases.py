@@ -117,7 +117,7 @@ def test_another_token_pays_only_within_the_slippage(seller, buyer, connect):
     with pytest.raises(RefusedByNode) as refused:
         buyer.marketplace.buy(stale, address=ADDRESS)
     assert (refused.value.code, free(buyer)) == ("E680", before)
-    quote = buyer.marketplace.quote(listing, pay_with="XOM")
+    quote = buyer.marketplace.quote(listing, pay_with="XOM", limit=28)
     assert buyer.marketplace.buy(quote, address=ADDRESS).total == 25 * USD
     assert free(buyer)["XOM"] == before["XOM"] - quote.conversion.given
     assert free(buyer)["USD"] >= before["USD"]

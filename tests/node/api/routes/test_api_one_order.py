@@ -5,6 +5,7 @@ from functools import partial
 import pytest
 
 from outcry.client.faults import RefusedByNode
+from outcry.client.prices import limits
 from outcry.client.synchronous import Trader
 from outcry.exchange.types.actions import Trigger
 from outcry.testing import local_node
@@ -38,12 +39,13 @@ def refusal(call, *arguments, **options):
     return refused.value.code
 
 
-def test_a_client_id_names_the_newest_order_of_this_account_and_market(traders):
+def test_a_client_id_names_the_newest_order_of_this_account_and_market(traders, monkeypatch):
     alice, bob = traders
     name = "a/b;c&%"
     alice.confirm(alice.sell(SPOT, 10, 1, client_id=name))
     first = alice.cancel_order(SPOT, name)
     bob.confirm(bob.buy(SPOT, 5, 1))
+    monkeypatch.setattr(limits, "_lacks_limit", lambda _: False)  # as other programs can send it
     alice.confirm(alice.sell(SPOT, 10, client_id=name))
     second = alice.find_order(SPOT, name)
     assert (first.status, first.type, first.lifetime) == ("cancelled", "limit", "gtc")
