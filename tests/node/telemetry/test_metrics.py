@@ -47,6 +47,7 @@ from outcry.node.settlement.health import SettlementStatistics
 from outcry.node.settlement.observer import ObserverStatistics
 from outcry.node.settlement.rollups import RollupsStatistics
 from outcry.node.signing.remote import RemoteStatistics
+from outcry.node.supervision import SupervisorStatistics
 from outcry.node.sync.push.receiver import ReceiverStatistics
 from outcry.node.sync.push.sender import SenderStatistics
 from outcry.node.sync.repair import RepairStatistics
@@ -98,6 +99,7 @@ PARTS = {
     "push_out": (SenderStatistics,),
     "chat": (ChatNodeStatistics,),
     "feed": (FeedStatistics,),
+    "supervisor": (SupervisorStatistics,),
     "p2p": (
         NetworkStatistics,
         GossipStatistics,
