@@ -40,7 +40,7 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
     from outcry.client import RefusedByNode, Submission, TermSheet, Trader, Viewer, Wallet
-    from outcry.client.pinning.network import NetworkPin
+    from outcry.client.evm.network_pin import NetworkPin
 
 T = TypeVar("T")
 
@@ -141,7 +141,7 @@ async def open_viewer(node: str, network: bytes | None = None) -> "AsyncIterator
 
 async def check_pin(viewer: "Viewer", wallet: "Wallet", evm: str = "") -> "NetworkPin":
     """Compare a viewer's network with the wallet's. Errors: those of `NetworkPin.check`."""
-    from outcry.client.pinning.network import Naming, NetworkPin
+    from outcry.client.evm.network_pin import Naming, NetworkPin
 
     pin = NetworkPin(wallet, viewer.genesis, chain_endpoints(evm) if evm else known_chain())
     await pin.check(viewer._nodes, Naming(known_network(), known_vault(), _network_question()))

@@ -1,5 +1,6 @@
 """`outcry move`: following a network to the successor that its validators have named."""
 
+from functools import partial
 from typing import TYPE_CHECKING, Annotated
 
 import typer
@@ -48,23 +49,13 @@ def move(
     from outcry.cli.running import run
     from outcry.client import moving
     from outcry.client.store import store_path
-    from outcry.primitives.secp256k1 import checksum_address
 
     if not evm:
         raise typer.BadParameter("this needs the chain; add --evm URL, or set OUTCRY_EVM")
 
     opened, path = open_wallet(options.wallet), store_path(options.wallet, "move")
-
-    async def find() -> "Moving | None":
-        async with open_trader(options.node, opened, evm) as old:
-            return await moving.successor(old)
-
     with money_may_be_left():
-        named = run(find)
-    if named is None:
-        raise moving.NoSuccessor("no final rollup block of this network names a successor")
-    say(f"successor: network 0x{named.network.hex()}, vault {checksum_address(named.vault)}")
-    say(f"this network runs until {instant(named.ends_ms)} at least")
+        named = run(partial(_show_successor, options.node, opened, evm))
 
     async def free() -> None:
         async with open_trader(options.node, opened, evm) as old:
@@ -101,6 +92,20 @@ def move(
         _print_moved(moved, to or named.node)
         for line in _warnings(staying):
             typer.echo(line)
+
+
+async def _show_successor(node: str, wallet: "Wallet", evm: str) -> "Moving":
+    """Print the proven successor, and return it. Errors: `NoSuccessor`."""
+    from outcry.client import moving
+    from outcry.primitives.secp256k1 import checksum_address
+
+    async with open_trader(node, wallet, evm) as old:
+        named = await moving.successor(old)
+    if named is None:
+        raise moving.NoSuccessor("no final rollup block of this network names a successor")
+    say(f"successor: network 0x{named.network.hex()}, vault {checksum_address(named.vault)}")
+    say(f"this network runs until {instant(named.ends_ms)} at least")
+    return named
 
 
 def _find_staying(node: str, wallet: "Wallet") -> "list[Staying] | None":

@@ -27,9 +27,8 @@ from outcry.answers.settlement import ClaimView
 from outcry.client import amounts
 from outcry.client.envelopes.proofs import counter_in
 from outcry.client.evm.chain import BROKEN_TOKEN_FAULTS, COIN
-from outcry.client.evm.rollups import RollupRoot, final_rollup, last_rollup
+from outcry.client.evm.rollups import RollupRoot, final_rollup, last_rollup, parts_of
 from outcry.client.faults import ClientFault
-from outcry.client.pinning.roots import parts_of
 from outcry.client.store import RecordStore
 from outcry.client.trader import Trader
 from outcry.client.transport.polling import poll

@@ -34,6 +34,7 @@ from outcry.client.envelopes.proofs import Proofs
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission, Submitter
 from outcry.client.envelopes.versions import VersionWatch
 from outcry.client.evm.chain import Chain
+from outcry.client.evm.network_pin import Naming, NetworkPin
 from outcry.client.faults import AmountOffGrid, NoChain, NotExecuted, RefusedByNode
 from outcry.client.files import Progress, no_progress
 from outcry.client.genesis import verified_genesis
@@ -47,7 +48,6 @@ from outcry.client.orders.offers import Offers
 from outcry.client.orders.renewal import Renewal
 from outcry.client.orders.switch import keep_alive
 from outcry.client.payments import Unconfirmed
-from outcry.client.pinning.network import Naming, NetworkPin
 from outcry.client.prices.limits import Limits
 from outcry.client.talk import AllSaid, room_name, sign_talk
 from outcry.client.terms.accepting import AcceptingTerms

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from outcry.client import Wallet
-from outcry.client.pinning.network import note_development
+from outcry.client.pinning.records import pin_development
 from outcry.devnet.cluster import Cluster
 from outcry.features.crosschain.lib.locations import CHAINS_VARIABLE
 from outcry.routing.locations import SETTINGS_VARIABLE
@@ -21,7 +21,7 @@ def variables(
     file = layout.root / "wallets" / f"{name}-wallet.json"
     if not file.exists():
         file.parent.mkdir(exist_ok=True)
-        note_development(wallet, bytes.fromhex(state.network.removeprefix("0x")))
+        pin_development(wallet, bytes.fromhex(state.network.removeprefix("0x")))
         wallet.save(file, _PASSPHRASE, light=True)
     settings = {SETTINGS_VARIABLE: layout.routing, CHAINS_VARIABLE: layout.chains}
     return {

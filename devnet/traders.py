@@ -13,7 +13,7 @@ from functools import partial
 import trio
 
 from outcry.client import RefusedByNode, TermSheet, Trader, Viewer, Wallet
-from outcry.client.pinning.network import note_development
+from outcry.client.pinning.records import pin_development
 from outcry.devnet.cluster import Cluster, Progress
 from outcry.devnet.faults import DevnetFault, NotReadyInTime
 from outcry.exchange.types.network import NetworkGenesis
@@ -32,7 +32,7 @@ Deposits = Sequence[tuple[bytes, int]]
 def wallet_of(name: str, network: bytes) -> Wallet:
     """The wallet that stands for a name: the same whenever it is asked for on one network."""
     wallet = Wallet.from_hex(digest("outcry/devnet-trader/1", network, name.encode()).hex())
-    note_development(wallet, network)
+    pin_development(wallet, network)
     return wallet
 
 

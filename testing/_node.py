@@ -15,7 +15,7 @@ import trio
 from msgspec.structs import replace
 
 from outcry.client import Amount, UnknownSymbol, Wallet, parse_address, units
-from outcry.client.pinning.network import note_development
+from outcry.client.pinning.records import pin_development
 from outcry.client.prices.signed import SignedPrices
 from outcry.client.synchronous import Viewer
 from outcry.devnet.faults import DevnetFault, NotReadyInTime
@@ -123,7 +123,7 @@ class LocalNode:
         Errors: any error from `deposit`.
         """
         wallet = Wallet.create()
-        note_development(wallet, self.genesis.network_id())
+        pin_development(wallet, self.genesis.network_id())
         self.deposit(wallet.address, **balances)
         return wallet
 

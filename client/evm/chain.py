@@ -17,11 +17,11 @@ from typing import Any
 import trio
 
 from outcry.client.evm.logs import newest_log
+from outcry.client.evm.network_pin import Naming, NetworkPin
 from outcry.client.evm.rpc import Rpc, integer
 from outcry.client.evm.sending import Done, Sending
 from outcry.client.faults import ChainRefused, ClientFault, NodeMisbehaved, Reverted, Unmined
 from outcry.client.logs import get_logger
-from outcry.client.pinning.network import Naming, NetworkPin
 from outcry.client.transport.polling import poll
 from outcry.client.wallet import Wallet
 from outcry.evm.payability import try_payment

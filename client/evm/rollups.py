@@ -1,11 +1,18 @@
-"""The state roots of rollup blocks, as the vault has them. No node has a say in these."""
+"""The state roots of rollup blocks as the vault has them, and the parts that nodes supply.
+
+A root is a hash over the network's id and three parts. So parts that fit it prove both that the
+vault belongs to this network, and what the counters were. No validator's key is involved.
+"""
 
 from collections.abc import Awaitable, Callable
 from typing import Any, Final, NamedTuple
 
+from outcry.answers.settlement import RootPartsView
+from outcry.client.envelopes.proofs import state_root
 from outcry.client.evm.logs import newest_log
 from outcry.client.evm.rpc import Rpc, integer
-from outcry.client.faults import ChainRefused, NodeMisbehaved
+from outcry.client.faults import ChainRefused, NodeMisbehaved, NodeUnreachable, RefusedByNode
+from outcry.client.transport.http import Nodes
 from outcry.evm.responses import LOGS
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.primitives.evm.anchors import WORD_BYTES, keccak, word
@@ -58,6 +65,24 @@ async def final_rollup(rpc: Rpc, genesis: NetworkGenesis, last: RollupRoot) -> R
     else:
         committed_s = await ask("payable_from(uint256)", number) - await ask("window_s()")
     return RollupRoot(number, await _logged_root(rpc, genesis, number, committed_s, head))
+
+
+async def parts_of(nodes: Nodes, network: bytes, rollup: RollupRoot) -> RootPartsView:
+    """The parts of a rollup block's state root, from the first node that has the right ones.
+
+    Errors: ValueError with the reason if none has.
+    """
+    path, reason = f"/v1/rollups/{rollup.number}/root-parts", ""
+    for endpoint in tuple(nodes.endpoints):
+        try:
+            parts = await nodes.get_from(endpoint, path, RootPartsView)
+        except (NodeMisbehaved, NodeUnreachable, RefusedByNode):
+            reason = reason or f"no node shows the state of rollup block {rollup.number}"
+            continue
+        if state_root(network, parts) == rollup.state_root:
+            return parts
+        reason = f"the vault's rollup block {rollup.number} has another state than the node shows"
+    raise ValueError(reason)
 
 
 async def _logged_root(

@@ -54,12 +54,28 @@ def pin(wallet: Wallet, network: bytes, *, is_development: bool, successor: byte
     if successor and successor.hex() not in networks:
         networks = [*networks, successor.hex()]
     if (after := _Pin(networks, is_development)) != before:
-        keep(wallet, _PIN, after)
+        _keep(wallet, _PIN, after)
 
 
 def claims_development(genesis: NetworkGenesis) -> bool:
     """Whether a genesis names a development chain. That is worth as much as its source."""
     return genesis.exchange.chain_id in DEVELOPMENT_CHAINS
+
+
+def note_development(wallet: Wallet, network: bytes) -> None:
+    """Remember that a network runs on a development chain, which no node's word can tell."""
+    _keep(wallet, _development_key(network), record=True)
+
+
+def is_noted_development(wallet: Wallet, network: bytes) -> bool:
+    """Whether `note_development` was called for this network."""
+    return wallet.store("networks").has(_development_key(network))
+
+
+def pin_development(wallet: Wallet, network: bytes) -> None:
+    """Pin a development network for a new wallet. This is for the program that runs its chain."""
+    note_development(wallet, network)
+    pin(wallet, network, is_development=True)
 
 
 def pinned_name(wallet: Wallet, network: bytes, name: str) -> bytes | None:
@@ -70,15 +86,19 @@ def pinned_name(wallet: Wallet, network: bytes, name: str) -> bytes | None:
 
 def pin_name(wallet: Wallet, network: bytes, name: str, account: bytes) -> None:
     """Remember whose name this is."""
-    keep(wallet, _name_key(network, name), _Name(account))
+    _keep(wallet, _name_key(network, name), _Name(account))
 
 
-def keep(wallet: Wallet, key: str, record: object) -> None:
+def _keep(wallet: Wallet, key: str, record: object) -> None:
     """Store a record if that is possible, so that a wallet in a read-only folder still works."""
     try:
         wallet.store("networks").put(key, record)
     except RecordUnusable as fault:
         log.warning("record_ignored", fault=fault.sentence)
+
+
+def _development_key(network: bytes) -> str:
+    return f"{network.hex()}/development"
 
 
 def _name_key(network: bytes, name: str) -> str:

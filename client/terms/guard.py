@@ -13,9 +13,9 @@ from itertools import chain
 
 import trio
 
+from outcry.client.evm.network_pin import NetworkPin
 from outcry.client.faults import ClientFault, RecordUnusable
 from outcry.client.logs import get_logger
-from outcry.client.pinning.network import NetworkPin
 from outcry.client.queries import term_sheets as sheets
 from outcry.client.queries.term_sheets import TermSheet
 from outcry.client.terms.faults import TermsContradicted, TermsUnconfirmed

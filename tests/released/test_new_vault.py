@@ -102,7 +102,7 @@ def test_one_trader_moves_to_the_third_vault_and_others_exit(run, tmp_path, monk
             for voter in voters:
                 run("vote", "move", new.url, "--genesis", "genesis.json", wallet=voter)
             assert "outcry move" in run("status")
-            run("withdraw", "5", "USD", wallet=carol)  # its rollup block names the successor
+            run("withdraw", "5", "USD", "--receive", wallet=carol)  # so a rollup block names it
             move_and_withdraw(run, carol, new)
 
             stayed = free(run, bob)["USD"]  # nobody offers to close his stored positions

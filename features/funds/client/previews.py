@@ -7,9 +7,9 @@ from typing import Final, NamedTuple, Self
 
 from outcry.client import amounts
 from outcry.client.amounts import Amount
+from outcry.client.evm.network_pin import NetworkPin
 from outcry.client.faults import AmountOffGrid, LimitNeeded
 from outcry.client.genesis import find_token
-from outcry.client.pinning.network import NetworkPin
 from outcry.client.prices.benchmarks import read_reference
 from outcry.client.prices.limits import ROOM_PPM, lacking
 from outcry.client.prices.price_check import PriceCheck

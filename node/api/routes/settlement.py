@@ -81,7 +81,7 @@ async def read_rollup(call: Call[RollupQuery, Nothing]) -> RollupDetail:
 
 
 async def read_root_parts(call: Call[RootPartsQuery, Nothing]) -> RootPartsView:
-    """Errors: `NotFound`, also for a rollup block from before this node joined."""
+    """The parts of a state root. Errors: `NotFound`, also from before this node joined."""
     number = call.parameters.number
     parts = await call.services.read(stored_parts, call.node.index, number)
     if parts is None:

@@ -15,13 +15,12 @@ from collections.abc import Callable, Sequence
 from contextlib import AbstractAsyncContextManager, aclosing
 from dataclasses import dataclass
 
-from outcry.client.evm.rollups import last_rollup
+from outcry.client.evm.rollups import last_rollup, parts_of
 from outcry.client.evm.rpc import Rpc
 from outcry.client.faults import ClientFault, NoChain, RecordUnusable
 from outcry.client.logs import get_logger
 from outcry.client.pinning import records
 from outcry.client.pinning.faults import NetworkUnnamed, OtherNetwork, VaultUnproven
-from outcry.client.pinning.roots import parts_of
 from outcry.client.transport.http import Nodes
 from outcry.client.wallet import Wallet
 from outcry.exchange.types.network import NetworkGenesis
@@ -40,12 +39,6 @@ class Naming:
     network: bytes | None = None
     vault: bytes | None = None
     ask: Callable[[], str] | None = None
-
-
-def note_development(wallet: Wallet, network: bytes) -> None:
-    """Pin a development network for a new wallet. This is for the program that runs its chain."""
-    records.keep(wallet, _development_key(network), record=True)
-    records.pin(wallet, network, is_development=True)
 
 
 class NetworkPin:
@@ -115,7 +108,7 @@ class NetworkPin:
     async def is_development(self) -> bool:
         """Whether the trader's endpoint says, or once said, that the chain is for development."""
         if not self._is_development and records.claims_development(self._genesis):
-            is_noted = self._wallet.store("networks").has(_development_key(self._network))
+            is_noted = records.is_noted_development(self._wallet, self._network)
             self._is_development = is_noted or await self._confirm_chain()
         return self._is_development
 
@@ -162,12 +155,8 @@ class NetworkPin:
         except ClientFault as fault:
             log.info("chain_not_confirmed", fault=fault.sentence)
             return False
-        records.keep(self._wallet, _development_key(self._network), record=True)
+        records.note_development(self._wallet, self._network)
         return True
 
     def _rpc(self) -> AbstractAsyncContextManager[Rpc]:
         return aclosing(Rpc(self.endpoints, self._genesis.exchange.chain_id))
-
-
-def _development_key(network: bytes) -> str:
-    return f"{network.hex()}/development"
