@@ -33,7 +33,7 @@ from outcry.cli.output import (
     say,
     warn,
 )
-from outcry.cli.payments import note_payments
+from outcry.cli.wallet.payments import note_payments
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:

@@ -1,12 +1,11 @@
 """An owner's accounts, and transfers and payments between accounts."""
 
-
 from outcry.client import amounts
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.proofs import ProvenAccount
 from outcry.client.envelopes.submission import Submission
 from outcry.client.genesis import check_receiver
-from outcry.client.payments import Payments
+from outcry.client.orders.payments import Payments
 from outcry.client.views import AccountView
 from outcry.exchange.types.actions import CloseAccount, Pay, Transfer
 from outcry.exchange.types.subaccounts import subaccount_address

@@ -17,7 +17,7 @@ from outcry.client.envelopes.expiry import bounded_time_ms
 from outcry.client.envelopes.intents import Intent
 from outcry.client.envelopes.submission import EXECUTED, LIFETIME_BLOCKS, Submission
 from outcry.client.faults import RefusedByNode
-from outcry.client.payments import NotedPayment
+from outcry.client.orders.payments import NotedPayment
 from outcry.client.pending import PendingTransaction
 from outcry.client.views import Status
 from outcry.exchange.envelope import (

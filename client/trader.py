@@ -45,9 +45,9 @@ from outcry.client.orders.cancelling import cancel_current
 from outcry.client.orders.hiding import check_order, commit_to, hide, send_reveal, wait_closed
 from outcry.client.orders.keys import Keys
 from outcry.client.orders.offers import Offers
+from outcry.client.orders.payments import Unconfirmed
 from outcry.client.orders.renewal import Renewal
 from outcry.client.orders.switch import keep_alive
-from outcry.client.payments import Unconfirmed
 from outcry.client.prices.limits import Limits
 from outcry.client.talk import AllSaid, room_name, sign_talk
 from outcry.client.terms.accepting import AcceptingTerms

@@ -20,7 +20,6 @@ from outcry.cli.options import (
 )
 from outcry.cli.other_balances import money_elsewhere, remark_fields, remark_on_end
 from outcry.cli.output import instant, print_json, print_table, progress, say, waiting_may_end
-from outcry.cli.payments import payment
 from outcry.cli.routing import addresses
 from outcry.cli.wallet.api_key import api_key
 from outcry.cli.wallet.ended import mark_as_ended, print_ended
@@ -32,6 +31,7 @@ from outcry.cli.wallet.other_chains import (
     check_for_vault,
     swap_with_chain,
 )
+from outcry.cli.wallet.payments import payment
 from outcry.cli.wallet.secret_keys import change_passphrase, export_key, show_phrase
 from outcry.cli.wallet.sign_in import sign_in
 from outcry.cli.wallet.withdrawal_waits import announce_alarm, announce_unclaimed

@@ -15,7 +15,7 @@ from msgspec.structs import replace
 from outcry.client.envelopes.intents import Intent, read_envelope
 from outcry.client.envelopes.submission import EXECUTED, LIFETIME_BLOCKS
 from outcry.client.faults import ClientFault, OutcomeUnknown, RefusedByNode
-from outcry.client.payments import WITNESSES_MIN
+from outcry.client.orders.payments import WITNESSES_MIN
 from outcry.client.store import RecordStore
 from outcry.client.transport.http import BUSY
 from outcry.client.views import EnvelopeView, OrderView

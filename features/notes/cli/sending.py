@@ -10,7 +10,7 @@ from outcry.cli.connect import finish, open_trader, open_wallet, say_done, sendi
 from outcry.cli.option_groups import SendOptions
 from outcry.cli.options import AmountArgument, TokenArgument, YesOption
 from outcry.cli.output import confirm, instant, print_json, say
-from outcry.cli.payments import payment
+from outcry.cli.wallet.payments import payment
 from outcry.cli.whole_balance import is_all, left_behind
 from outcry.features.notes.cli.balances import row_of
 from outcry.features.notes.cli.shielded_wallet import (

@@ -31,7 +31,7 @@ from outcry.cli.options import (
     WalletOption,
 )
 from outcry.cli.output import clear_terminal, print_json, print_json_line, say
-from outcry.cli.payments import payment
+from outcry.cli.wallet.payments import payment
 from outcry.cli.whole_balance import check_token, free_amount
 from outcry.features.staking.cli import registering, terms
 from outcry.features.staking.cli.setup import command as setup

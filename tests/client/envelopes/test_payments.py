@@ -11,9 +11,9 @@ from outcry.client import (
     PaymentInDoubt,
     RefusedByNode,
     Wallet,
-    payments,
 )
 from outcry.client.envelopes.intents import read_envelope
+from outcry.client.orders import payments
 from outcry.client.synchronous import Trader
 from outcry.exchange.types.actions import Pay
 from outcry.testing import local_node
