@@ -25,7 +25,7 @@ from outcry.exchange.money.nonces import NONCES_AHEAD_MAX
 BRIEF_ITEMS_MAX: Final = 4  # a program's first envelopes; later ones count on
 BRIEF_EVERY: Final = 16  # the last of every N numbers is brief
 FENCE_NONCES: Final = 10_000  # a fence stands so far ahead of what other machines may have signed
-COUNT_MAX: Final = 1 << 62  # a node's higher count is not believed
+COUNT_NONCES_MAX: Final = 1 << 62  # a node's higher count is not believed
 
 
 class Nonces:
@@ -52,7 +52,7 @@ class Nonces:
 
     def learn(self, counted: int) -> None:
         """The exchange has used no nonce from `counted` on."""
-        self._counted = min(counted, COUNT_MAX)
+        self._counted = min(counted, COUNT_NONCES_MAX)
 
     async def take(self, ahead: int = 0) -> int:
         """A nonce that no program with this counter has taken, after leaving out `ahead`."""

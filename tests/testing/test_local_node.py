@@ -231,7 +231,7 @@ def test_only_on_a_development_chain_a_withdrawal_believes_a_time_far_ahead(
     outcry_node, trader, monkeypatch, is_development
 ):
     if not is_development:
-        monkeypatch.setattr("outcry.client._withdrawing.DEVELOPMENT_CHAINS", ())
+        monkeypatch.setattr("outcry.client.envelopes.expiry.DEVELOPMENT_CHAINS", ())
     outcry_node.advance(DAY_S, step=DAY_S)
     with nullcontext() if is_development else pytest.raises(RefusedByNode, match="expire"):
         trader.confirm(trader.withdraw("USD", "10"))
