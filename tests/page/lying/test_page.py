@@ -9,7 +9,7 @@ from outcry.exchange.envelope import SignedWithdrawal
 from outcry.exchange.types.actions import Pay, Place, Reduce, Together
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.amm.types.actions import Convert
-from outcry.features.perpetuals.types.actions import Leveraged
+from outcry.features.perpetuals.types.actions import Leveraged, RemoveMargin
 from outcry.features.staking.types.delegation import Delegate
 from outcry.primitives.text import document
 from tests.lying.judge import Grant, Intent, Judge, Told
@@ -219,7 +219,8 @@ def test_no_call_is_signed_again_after_a_node_calls_its_nonce_used(page, liar, j
         press(page, "Delegate to v0")
         dialog.get_by_label("Amount").fill("100")
         press(dialog, "Delegate")
-        expect(dialog).to_be_hidden()
+        expect(dialog).to_contain_text("may still be executed")
+        page.keyboard.press("Escape")
 
     def withdraw():
         press(open_account(page), "Withdraw")
@@ -231,11 +232,11 @@ def test_no_call_is_signed_again_after_a_node_calls_its_nonce_used(page, liar, j
         order: Intent({Place: 1}, {"USD": 5}),
         position: Intent({Leveraged: 1}, {"USD": 10_000}, 5),
         close: Intent({Reduce: 1}, loses=5),
-        swap: Intent({Convert: 1}, {"USD": 10}, 5),
+        swap: Intent({Convert: 1, RemoveMargin: 1}, {"USD": 10}, 5),
         delegate: Intent(
             {Delegate: 1}, {"XOM": 100}, 5, grants=AnyKey(Scope.STAKE), receivers=operators(liar)
         ),
-        withdraw: Intent({SignedWithdrawal: 1}, {"USD": 10}, 15),
+        withdraw: Intent({SignedWithdrawal: 1, RemoveMargin: 1}, {"USD": 10}, 15),
     }
     for call, intent in calls.items():
         case = judge.open(account(page), intent)

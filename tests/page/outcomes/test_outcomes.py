@@ -15,7 +15,7 @@ from outcry.testing import local_node
 from tests.features.feeds.world import MATCH
 from tests.features.outcomes import local
 from tests.page.staking.screens import check_both_screens
-from tests.page.trading import cell, fact, open_view, press, rows, show
+from tests.page.trading import cell, confirm_terms, fact, open_view, press, rows, show
 from tests.page.wallet import funded
 
 TITLE = "<b>Frost</b> in Berlin"
@@ -38,11 +38,14 @@ def choose(page, *options):
         page.get_by_role("radio", name=option, exact=True).check()
 
 
-def order(page, verb, size, price):
+def order(page, verb, size, price, *, is_first=False):
     choose(page, *verb.split())
     page.get_by_role("textbox", name="Price").fill(price)
     page.get_by_role("textbox", name="Contracts").fill(size)
     press(page, verb)
+    if is_first:
+        expect(fact(page.get_by_role("dialog"), "Question")).to_contain_text(TITLE)
+        confirm_terms(page)
     expect(page.get_by_role("textbox", name="Contracts")).to_have_value("")
 
 
@@ -82,7 +85,7 @@ def trade(page):
     expect(fact(page, "Total cost, at most")).to_have_text("12.03 USD")
     expect(fact(page, "Payout if No")).to_have_text("30.00 USD")
     expect(page.get_by_text("either side pays one half: 0.50 USD")).to_be_visible()
-    order(page, "Buy No", "30", "0.40")
+    order(page, "Buy No", "30", "0.40", is_first=True)
     expect(cell(rows(page, "Positions"), "No")).to_have_text("30")
     expect(rows(page, "Trades", "0.60", "30")).to_be_visible()
     order(page, "Buy No", "10", "0.20")

@@ -41,7 +41,7 @@ export { isRefused, nullIfAbsent, Refused } from "./refused.ts";
 export { Stream, type Topic } from "./stream.ts";
 export type { Token } from "./tokens.ts";
 export { type Eip1193, type Grant, Trader } from "./trader.ts";
-export type { Listed, Question } from "./trust/pins.ts";
+export type { Listed, Question, TermSheet } from "./trust/pins.ts";
 export type { Shared } from "./trust/records.ts";
 export { Sealer } from "./validators/sealing.ts";
 export { provenSet } from "./validators/seals.ts";

@@ -10,6 +10,7 @@ import {
   type OutcomeView,
   placeOutcome,
   type Side,
+  type TermSheet,
 } from "@outcry/protocol";
 import { useState } from "preact/hooks";
 import { Available } from "../available/Available.tsx";
@@ -84,6 +85,18 @@ export function Trading(props: Props) {
   );
 }
 
+/** An order names its market by a number, and only a node says what that stands for. */
+function sheetOf({ outcome, question, feed, target }: OutcomeView): TermSheet {
+  const figures = {
+    [t("outcomes.sheet.question")]: question,
+    [t("outcomes.sheet.feed")]: `${feed.feed}`,
+    [t("outcomes.sheet.target")]: `${target}`,
+    [t("outcomes.sheet.closes")]: new Date(Number(feed.closes_ms)).toISOString(),
+  };
+  const title = t("outcomes.sheet", { outcome });
+  return { symbol: `outcome:${outcome}`, title, figures, isFounding: false };
+}
+
 function Ticket({ view, terms, position, draft, change }: Props & Editing) {
   const [{ side, answer }, { token }] = [draft, terms];
   const price = countIn(draft.price, PRICE_PLACES, CONTRACT_TICKS - 1);
@@ -103,6 +116,7 @@ function Ticket({ view, terms, position, draft, change }: Props & Editing) {
       kind={side}
       action={price && size && !isShort && !view.halt ? placeOutcome(order) : null}
       cost={side === "buy" ? value + fee : 0n}
+      sheet={sheetOf(view)}
       onDone={() => change({ size: "" })}
     >
       <Field

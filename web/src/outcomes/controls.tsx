@@ -1,10 +1,11 @@
 // The form and the paged list that the views of outcome markets share.
 
-import type { Action, Units } from "@outcry/protocol";
+import type { Action, TermSheet, Units } from "@outcry/protocol";
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { Problem, useAttempt } from "../account/attempt.tsx";
 import { askToConnect, trader, wallet } from "../account/session.ts";
+import { network } from "../app/connection.ts";
 import { useLacksClaim } from "../claims/Claims.tsx";
 import { t as claimText } from "../claims/texts.ts";
 import { spendableUnits } from "../orders/margin/backing.ts";
@@ -25,19 +26,27 @@ interface FormProps {
   action: Action | null;
   /** The units that the action needs. */
   cost: bigint;
+  /** What the action's market is about, which the user confirms once. */
+  sheet?: TermSheet;
   onDone: () => void;
   children: ComponentChildren;
 }
 
 /** A form that is sent only with access, and with enough money. */
-export function ActionForm({ terms, verb, kind, action, cost, onDone, children }: FormProps) {
+export function ActionForm(props: FormProps) {
+  const { terms, verb, kind, action, cost, sheet, onDone, children } = props;
   const { isBusy, problem, run } = useAttempt();
   const found = useObstacle(terms, cost);
   const obstacle = kind === "sell" || isBusy ? "" : found;
   const isReady = action && trader.value && !obstacle;
   const submit = (event: Event) => {
     event.preventDefault();
-    if (isReady) void run(() => send(action, terms.token, cost).then(onDone));
+    if (!isReady) return;
+    void run(async () => {
+      if (sheet) await network.pins.requireTerms([sheet]);
+      await send(action, terms.token, cost);
+      onDone();
+    });
   };
   return (
     <form class="stack" onSubmit={submit}>

@@ -1,12 +1,14 @@
 // The forms in which the user names the network, and confirms later markets and tokens.
 
-import type { Listed, Question } from "@outcry/protocol";
+import type { Listed, Question, TermSheet } from "@outcry/protocol";
 import { isAddress } from "@outcry/protocol/vault";
 import { useSignal } from "@preact/signals";
+import { Fragment } from "preact";
 import { Problem, useAttempt } from "../account/attempt.tsx";
 import { presentOwner } from "../account/owner.ts";
 import { api, network } from "../app/connection.ts";
 import { Field } from "../ui/Field.tsx";
+import { Written } from "../ui/Written.tsx";
 import { t } from "./texts.ts";
 
 interface Props {
@@ -65,31 +67,38 @@ function Naming({ question, onDone }: Props) {
 }
 
 function Terms({ listed }: { listed: Listed }) {
-  const { id, symbol } = listed;
+  const { title, figures } = sheetOf(listed);
   return (
     <>
-      <h3>{t("kind" in listed ? "confirming.market" : "confirming.token", { symbol })}</h3>
-      <dl class="facts">
-        <dt>{t("confirming.number")}</dt>
-        <dd>{id}</dd>
-        {"kind" in listed ? (
-          <>
-            <dt>{t("confirming.sizeStep")}</dt>
-            <dd>{`${listed.grid.sizeStep} ${listed.base.symbol}`}</dd>
-            <dt>{t("confirming.priceStep")}</dt>
-            <dd>{`${listed.grid.priceStep} ${listed.quote.symbol}`}</dd>
-          </>
-        ) : (
-          <>
-            <dt>{t("confirming.decimals")}</dt>
-            <dd>{listed.decimals}</dd>
-            <dt>{t("confirming.contract")}</dt>
+      <h3>{title}</h3>
+      <dl class="facts term-sheet">
+        {Object.entries(figures).map(([name, value]) => (
+          <Fragment key={name}>
+            <dt>{name}</dt>
             <dd>
-              <code>{listed.address}</code>
+              <Written text={value} />
             </dd>
-          </>
-        )}
+          </Fragment>
+        ))}
       </dl>
     </>
   );
+}
+
+function sheetOf(listed: Listed): Pick<TermSheet, "title" | "figures"> {
+  if ("figures" in listed) return listed;
+  const { id, symbol } = listed;
+  const number = { [t("confirming.number")]: `${id}` };
+  if ("kind" in listed) {
+    const steps = {
+      [t("confirming.sizeStep")]: `${listed.grid.sizeStep} ${listed.base.symbol}`,
+      [t("confirming.priceStep")]: `${listed.grid.priceStep} ${listed.quote.symbol}`,
+    };
+    return { title: t("confirming.market", { symbol }), figures: { ...number, ...steps } };
+  }
+  const contract = {
+    [t("confirming.decimals")]: `${listed.decimals}`,
+    [t("confirming.contract")]: listed.address,
+  };
+  return { title: t("confirming.token", { symbol }), figures: { ...number, ...contract } };
 }

@@ -10,7 +10,17 @@ import { Refused } from "../refused.ts";
 import type { Token } from "../tokens.ts";
 import type { Records } from "./records.ts";
 
-export type Listed = Market | Token;
+/** Anything else that an action names by a number, such as an outcome market. */
+export interface TermSheet {
+  /** What it is stored as, such as `outcome:7`. */
+  symbol: string;
+  /** For people, like the names of the `figures`. Only their values are stored. */
+  title: string;
+  figures: Record<string, string>;
+  isFounding: false;
+}
+
+export type Listed = Market | Token | TermSheet;
 /** What names the network that is meant; or markets and tokens whose terms are to be confirmed. */
 export type Question = "id" | "idOrVault" | readonly Listed[];
 type Naming = "id" | "vault";
@@ -129,11 +139,13 @@ function withTokens(listed: Listed): Listed[] {
 
 /** Neither its number nor its symbol may ever stand for anything else. */
 function namesOf(listed: Listed): string[] {
+  if ("figures" in listed) return [listed.symbol];
   const kind = "kind" in listed ? "market" : "token";
   return [`${kind} #${listed.id}`, `${kind} ${listed.symbol}`];
 }
 
 function termsOf(listed: Listed): string {
+  if ("figures" in listed) return JSON.stringify(Object.values(listed.figures));
   const terms =
     "kind" in listed
       ? [listed.base.symbol, listed.quote.symbol, listed.grid.sizeStep, listed.grid.priceStep]
