@@ -77,14 +77,14 @@ async def test_money_is_never_sent_where_nobody_can_use_it(
     assert len(node.taken) == 1
 
 
-async def test_an_order_without_a_price_takes_what_is_there(
+async def test_a_market_order_is_not_signed_if_the_node_shows_no_price(
     serve_node: Serve, wallet: Wallet
 ) -> None:
     node = await serve_node()
     async with Trader.connect(node.url, wallet) as trader:
-        await trader.sell("BTC-USD", "0.25")
-    (action,) = next(iter(node.taken.values())).actions
-    assert (action.price, action.lifetime.name, action.side.name) == (0, "IOC", "SELL")
+        with pytest.raises(ClientFault):
+            await trader.sell("BTC-USD", "0.25")
+    assert not node.taken
 
 
 async def test_many_tasks_send_side_by_side_with_nonces_of_their_own(

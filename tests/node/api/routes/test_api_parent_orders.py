@@ -104,9 +104,12 @@ async def test_a_trailing_stop_begins_at_todays_price(world):
             await trader.trail(MARKET, Side.SELL, "0.01", "3%")
         grid = trader.grid(MARKET)
         await world.do(world.bob, buy(1_000, 5))
+        asked = []
+        trader._limits.confirm = asked.append  # no price is signed here
         await done(trader, await trader.trail(MARKET, Side.SELL, grid.size_text(3), "3%"))
         (stop,) = await trader.waiting_orders()
         assert (stop.trigger, stop.trail, stop.reduce_only) == (970, 30, True)
+        assert [one.terms for one in asked] == ["begin with a trigger at 970 USD"]
 
 
 async def test_a_profit_and_a_stop_end_each_other(world):

@@ -106,7 +106,7 @@ async def test_the_sdk_places_lists_and_cancels_them(world):
         await done(await trader.cancel(MARKET, "stop"))
         assert await trader.waiting_orders() == []
         name = await done(await trader.place_when(order, Trigger.FALLS, low))
-        await done(await trader.sell(MARKET, grid.size_text(6)))
+        await done(await trader.sell(MARKET, grid.size_text(6), low, lifetime=Lifetime.IOC))
         (placed,) = await trader.placed_by(name)
         assert (placed.client_id, placed.status, placed.filled) == ("stop", "filled", 2)
 
