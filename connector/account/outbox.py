@@ -20,6 +20,7 @@ import trio
 from outcry.client import faults
 from outcry.client.envelopes.submission import EXECUTED, Submission
 from outcry.client.trader import Trader
+from outcry.client.transport.http import BUSY
 from outcry.connector.account.intents import Intent, Intents, Pending
 from outcry.connector.api import now_ms
 from outcry.connector.errors import SERVER_ERRORS, ApiError, Code, translate
@@ -31,6 +32,7 @@ RESEND_MS_MAX = 120_000  # an older envelope is not sent again, because its orde
 PROOF_S_MAX = 5.0  # to prove that expired envelopes were never executed; else they are spent
 SPARE_NONCES_ITEMS_MAX = 4_096  # the intents of older refusals are spent
 
+_PASSING = BUSY | {"E490", "E491", "E494", "E496"}  # refusals that say nothing about the envelope
 _UNANSWERED = (
     *(faults.OutcomeUnknown, faults.Unanswered),
     *(faults.ReceiptInvalid, faults.NodeMisbehaved),
@@ -79,7 +81,9 @@ class Outbox:
         """
         pending = self.intents.pending()
         if recent := [one.wire for one in pending if now_ms() - one.noted_ms <= RESEND_MS_MAX]:
-            await self._trader.send_many(recent)
+            for result in await self._trader.send_many(recent):
+                if isinstance(result, faults.RefusedByNode) and result.code in _PASSING:
+                    raise result
         if pending:  # now, because the proof is gone once their nonces are out of the window
             with trio.move_on_after(PROOF_S_MAX), suppress(faults.ClientFault):
                 await self._release_expired(pending)

@@ -47,6 +47,11 @@ def test_no_key_is_authorized_if_the_port_is_taken(outcry, outcry_node, wallet):
     assert httpx.get(url, trust_env=False, timeout=WAIT_S).json()["keys"] == []
 
 
+@pytest.mark.parametrize("given", ["XOM-USD", "XOM-USD=1", "XOM-USD=2..1", "XOM-USD=1..2..3"])
+def test_a_price_range_needs_a_low_and_a_high_price(outcry, given):
+    assert "XOM-USD=0.9..1.1" in outcry("connector", "run", "--price-range", given).err
+
+
 @pytest.mark.process
 def test_the_first_run_serves_without_the_packages_of_a_node_until_it_is_terminated(wallet):
     command = [*alone(COMMAND), "connector", "run", "--port", "0"]

@@ -42,12 +42,15 @@ class Run:
     async def place(self):
         for name in self.names:
             await self.allowed.acquire()
+            client_id = name
             while name not in self.answers:
                 try:
-                    order = market("BUY", 2, newClientOrderId=name)
+                    order = market("BUY", 2, newClientOrderId=client_id)
                     self.answers[name] = await self.bot.post("/api/v3/order", **order)
                 except (httpx.TransportError, Refused) as error:
-                    if getattr(error, "status", 503) not in (429, 503):
+                    if "new client id" in getattr(error, "msg", ""):  # after a very long outage
+                        client_id += "+"
+                    elif getattr(error, "status", 503) not in (429, 503):
                         raise
                     self.failures[getattr(error, "code", type(error).__name__)] += 1
                     await trio.sleep(PAUSE_S)

@@ -76,7 +76,8 @@ async def test_a_retry_trades_once_even_if_the_journal_has_lost_its_last_commits
     await maker.confirm(await maker.sell("XOM-USD", 500, 1))
     async with running(outcry_node.url, profile):
         pass
-    shutil.copytree(profile.store.path(), tmp_path / "earlier")
+    flushed = shutil.ignore_patterns("*.intents.sqlite")  # before each envelope leaves
+    shutil.copytree(profile.store.path(), tmp_path / "earlier", ignore=flushed)
     async with running(outcry_node.url, profile) as bot:
         first = await bot.post(ORDER, **ONCE)
     shutil.copytree(tmp_path / "earlier", profile.store.path(), dirs_exist_ok=True)

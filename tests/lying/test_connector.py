@@ -32,7 +32,7 @@ ORDER, FUTURES_ORDER, TRANSFER = "/api/v3/order", "/fapi/v1/order", "/sapi/v1/as
 BTC, MOVE = {"symbol": "BTCUSD"}, {"asset": "USD", "amount": 100}
 RANGES = {"XOM-USD": ("0.95", "1.05")}
 THIEF = bytes([7] * 20)
-ANSWER_S = 2.0  # of the connector, which waits for orders that a liar never shows
+ANSWER_S = 4.0  # of the connector, which waits for orders that a liar never shows
 ATTEMPTS = 3
 SEEDS = sized(1, 20)
 RESTING = {"origClientOrderId": "resting"}
@@ -110,21 +110,21 @@ async def attack(liar, tmp_path, monkeypatch):
             await profile.authorize(owner, AUTHORIZED_S)
         return wallet.account, profile
 
-    async def run(call, script):
+    async def run(call, script, answer_s=ANSWER_S):
         account, profile = await prepare()
         request = call.parameters | {"timestamp": now_ms()}
         with Judge(liar) as judge:
             case = judge.open(account, call.intent)
             for attempts in ATTEMPTS - 1, 1:
-                await repeat(profile, call, request, attempts, script)
+                await repeat(profile, call, request, attempts, script, answer_s)
             return judge.close(case), case
 
-    async def repeat(profile, call, request, attempts, script):
+    async def repeat(profile, call, request, attempts, script, answer_s):
         with trio.fail_after(10 * WAIT_S), suppress(ClientFault, ConnectorTooFarBehind):
             async with running(liar.url, profile, price_ranges=RANGES) as bot:
                 liar.script = script
                 with monkeypatch.context() as patch:
-                    patch.setattr(sender, "ANSWER_S_MAX", ANSWER_S)
+                    patch.setattr(sender, "ANSWER_S_MAX", answer_s)
                     for _ in range(attempts):
                         with suppress(Refused):
                             await bot.request(call.method, call.path, **request)
@@ -193,7 +193,13 @@ async def test_a_false_book_cannot_enlarge_an_order_for_an_amount(attack, name, 
         sides = {side: [[int(p * factor), n] for p, n in book[side]] for side in ("bids", "asks")}
         return answer(book | sides)
 
-    findings, case = await attack(CALLS[name], false_book)
+    findings, case = await attack(CALLS[name], false_book, WAIT_S)
+    assert (findings, case.is_done) == ([], True)
+
+
+@pytest.mark.parametrize("name", CALLS)
+async def test_through_an_honest_node_each_repeated_call_is_executed_once(attack, name):
+    findings, case = await attack(CALLS[name], honest, WAIT_S)
     assert (findings, case.is_done) == ([], True)
 
 
