@@ -110,7 +110,9 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
             chain._check_token = partial(self._terms.check_deposit, endpoints=chain._rpc.urls)
         self._proofs = Proofs(nodes, genesis, self.validators_proven, wallet)
         seals = self._seals if sealed else None
-        self._submitter = Submitter(nodes, wallet, genesis, seals, self._bond_witnesses)
+        self._submitter = Submitter(
+            nodes, wallet, genesis, seals, self._proofs, self._bond_witnesses
+        )
         self._submitter.is_perpetual = lambda market: self._known.terms(market) is not None
         self._limits = Limits(self, self._submitter.height, self.is_development)
         self._submitter.last_valid = self._limits.last_valid

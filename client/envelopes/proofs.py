@@ -33,6 +33,8 @@ from outcry.primitives.validator_set import CHECKPOINT_DOMAIN, Member, Validator
 if TYPE_CHECKING:
     from outcry.client.wallet import Wallet
 
+HEIGHT_AHEAD_BLOCKS_MAX: Final = 10_000  # of the last proof; a higher one needs a new proof
+
 _NOT_FOUND: Final = 404
 _STATE: Final = "outcry/state/1"
 _UNPROVEN: Final = (ValueError, *UNDECODABLE)
@@ -146,6 +148,18 @@ class Proofs:
         Errors: those of `state`.
         """
         return counter_in(await self.state(), tag)
+
+    async def believed_height(self, told: int, address: bytes) -> int:
+        """A height that a node has told, as far as it can be true; `address` is the asker's.
+
+        An envelope's lifetime counts from it, so with a false one the node could hold the envelope
+        back for months. Errors: those of `account`.
+        """
+        if told > self._newest.height + HEIGHT_AHEAD_BLOCKS_MAX:
+            if told > self._floor().height + HEIGHT_AHEAD_BLOCKS_MAX:
+                await self.account(address)
+            return min(told, self._newest.height + HEIGHT_AHEAD_BLOCKS_MAX)
+        return told
 
     async def state(self, address: bytes | None = None) -> SignedProofView:
         """A state that the validators have signed, with an account's unchecked path to its root.

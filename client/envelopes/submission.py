@@ -21,6 +21,7 @@ from outcry.client.envelopes.delivery import Submission as Submission
 from outcry.client.envelopes.intents import Intent, SentLately, read_envelope
 from outcry.client.envelopes.joining import CANCELS
 from outcry.client.envelopes.nonces import Nonces
+from outcry.client.envelopes.proofs import Proofs
 from outcry.client.envelopes.refusals import order_of
 from outcry.client.envelopes.sealing import Seals
 from outcry.client.genesis import check_receivers
@@ -77,6 +78,7 @@ class Submitter:
         wallet: Wallet,
         genesis: NetworkGenesis,
         seals: Seals | None,
+        proofs: Proofs,
         bond_witnesses: Callable[[bytes], Awaitable[set[str]]],
     ) -> None:
         """With `seals` nobody reads an order before its place is fixed, where a network can.
@@ -85,6 +87,7 @@ class Submitter:
         """
         self._nodes = nodes
         self._seals = seals
+        self._proofs = proofs
         self._sealer = Sealer()
         self._bond_witnesses = bond_witnesses
         self._wallet, self._key = wallet, wallet.trading
@@ -240,7 +243,8 @@ class Submitter:
             await self.check_terms(intent.actions)
         if intent.nonce is None:
             intent.nonce = await self._nonce(intent.actions)
-        last_valid = self.last_valid(intent.actions, await self.height() + intent.lifetime_blocks)
+        height = await self._proofs.believed_height(await self.height(), self.holder)
+        last_valid = self.last_valid(intent.actions, height + intent.lifetime_blocks)
         group = await self._group(intent.actions, seals)
         wire = self._sign(intent.nonce, last_valid, intent.actions, group)
         if intent.on_signed is not None:

@@ -13,6 +13,8 @@ from outcry.client import (
     Wallet,
 )
 from outcry.client.envelopes.intents import read_envelope
+from outcry.client.envelopes.proofs import HEIGHT_AHEAD_BLOCKS_MAX
+from outcry.client.envelopes.submission import LIFETIME_BLOCKS
 from outcry.client.orders import payments
 from outcry.client.synchronous import Trader
 from outcry.exchange.types.actions import Pay
@@ -222,3 +224,13 @@ def test_a_purpose_identifies_a_call_whose_actions_differ(scene):
         ):
             raise InterruptedError
     assert scene.paid() == 1
+
+
+def test_a_false_height_does_not_let_a_node_keep_an_envelope_for_later(scene):
+    def script(request):
+        is_status = request.path == "/v1/status"
+        return answer(request.forward().json() | {"height": 10**7}) if is_status else None
+
+    scene.liar.script = script
+    most = scene.liar.node.height + HEIGHT_AHEAD_BLOCKS_MAX + 2 * LIFETIME_BLOCKS
+    assert scene.pay().last_valid < most

@@ -136,10 +136,10 @@ async def test_an_envelope_that_came_too_late_is_signed_again(
     node = await serve_node()
     async with Trader.connect(node.url, wallet) as trader:
         await trader.cancel_all()
-        node.height = 50_000
+        node.height = 5_000
         await trader.cancel_all("BTC-USD")
         assert trader.statistics().signed_again == 1
-    assert envelopes(node)[-1].last_valid > 50_000
+    assert envelopes(node)[-1].last_valid > 5_000
 
 
 async def test_an_answer_that_was_lost_does_not_place_the_order_twice(
