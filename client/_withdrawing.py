@@ -56,7 +56,7 @@ class Withdrawing(Owner):
         notes, wanted = self.wallet.withdrawals, self._purpose(action)
         left = None if another else notes.left(wanted)
         if left is None:
-            await self._check_covered([action])
+            await self._is_covered([action])
         note = left or notes.begin(wanted, self._sign_new_withdrawal(action, status))
         try:
             if left:

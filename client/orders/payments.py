@@ -15,6 +15,7 @@ import trio
 
 from outcry.client.envelopes.intents import Intent, read_envelope
 from outcry.client.envelopes.joiner import Joiner
+from outcry.client.envelopes.proofs import ProvenAccount
 from outcry.client.envelopes.refusals import FUNDS
 from outcry.client.envelopes.submission import EXECUTED, LIFETIME_BLOCKS, Submission
 from outcry.client.faults import (
@@ -29,7 +30,7 @@ from outcry.client.pending import PendingTransaction
 from outcry.client.views import EnvelopeView
 from outcry.client.wallet import Wallet
 from outcry.exchange.admission import check_actions
-from outcry.exchange.envelope import envelope_id
+from outcry.exchange.envelope import Scope, envelope_id
 from outcry.exchange.types.actions import Action, Pay, Withdraw
 from outcry.exchange.types.faults import UnknownAccount, UnknownRecipient
 from outcry.primitives import codec
@@ -48,10 +49,14 @@ _ONE_WITNESS: Final = (
 
 @dataclass(frozen=True)
 class NotedPayment:
-    """A payment's `record` in the wallet, and whether its money goes to somebody else."""
+    """A payment's `record` in the wallet, and whether its money goes to somebody else.
+
+    `before` is the payer's account just before, if nothing could tell whether it would be rejected.
+    """
 
     record: PendingTransaction
     is_to_other: bool
+    before: ProvenAccount | None = None
 
 
 class Unconfirmed:
@@ -142,8 +147,7 @@ class Payments(Outcomes):
             return await self.batch(actions)
         check_actions(list(actions))
         another |= self._command is not None and self._command[1]
-        what = purpose or codec.encode(list(actions)).hex()
-        wanted = f"send {self.network.hex()} {self.address.hex()} {what}"
+        wanted = self._wanted(purpose or codec.encode(list(actions)).hex())
         actions = await self._prepared(actions)
 
         async def send(*_: object) -> Submission:
@@ -153,6 +157,10 @@ class Payments(Outcomes):
         if self._joiner is None:
             return await send()
         return await self._joiner.submit(self.address, actions, LIFETIME_BLOCKS, send, alone=True)
+
+    def _wanted(self, purpose: str) -> str:
+        """What tells the notes of one payment from all others."""
+        return f"send {self.network.hex()} {self.address.hex()} {purpose}"
 
     async def _begin_or_resume(
         self, actions: Sequence[Action], wanted: str, *, another: bool
@@ -172,9 +180,11 @@ class Payments(Outcomes):
                 notes.add(record, wire)
 
         intent.on_signed = note
+        is_to_other, before = any(map(self._is_to_other, actions)), None
         try:
             if left is None:
-                await self._check_covered(actions)
+                if is_to_other and not await self._is_covered(actions):
+                    before = await self._proofs.account(self.address)
                 sent = await self._renewing(lambda: submitter.submit(intent))
             else:
                 sent = await self._resume(intent, left)
@@ -185,10 +195,9 @@ class Payments(Outcomes):
                     error.add_note(_SAFE_TO_REPEAT)
             raise
         assert record is not None, "it was signed"
-        is_to_other = any(map(self._is_to_other, actions))
         if is_to_other and (nonce := intent.nonce) is not None:
             intent.is_shown_by = lambda account: account.has_used(submitter.public, nonce)
-        self._unconfirmed.add(intent, NotedPayment(record, is_to_other))
+        self._unconfirmed.add(intent, NotedPayment(record, is_to_other, before))
         return sent
 
     async def _resume(self, intent: Intent, record: PendingTransaction) -> Submission:
@@ -211,24 +220,25 @@ class Payments(Outcomes):
     def _is_to_other(self, action: Action) -> bool:
         if isinstance(action, Withdraw):
             return action.recipient != self.wallet.account
-        return isinstance(action, Pay)
+        return Scope.WITHDRAW in action.scope
 
-    async def _check_covered(self, actions: Sequence[Action]) -> None:
-        """Raise `OrderRejected` if a lone payment to somebody else would be rejected.
+    async def _is_covered(self, actions: Sequence[Action]) -> bool:
+        """Whether this is a plain payment to somebody else, for which the node shows the money.
 
-        Such a refusal is true for certain, because nothing was signed. One after the signature
-        would leave a note, and the payer could not simply deposit and try again.
+        Errors: `OrderRejected` if it would be rejected. That is true for certain, because nothing
+        was signed, and so the payer can simply deposit and try again.
         """
         action, *others = actions
         if others or not isinstance(action, Pay | Withdraw) or not self._is_to_other(action):
-            return
+            return False
         if await self._obstacle(action) is None:
-            return
+            return True
         if last := self._submitter.lately.last():  # it may be about to free the money
             with suppress(ClientFault):
                 await super()._executed(last, SETTLING_S_MAX)
         if found := await self._obstacle(action):
             raise OrderRejected(*found, [(0, found[0])])
+        return True
 
     async def _obstacle(self, action: Pay | Withdraw) -> tuple[str, str, str] | None:
         """The code, the reason and the next step if the node's state would reject a payment."""
@@ -303,12 +313,22 @@ class Payments(Outcomes):
             notes.release(payment.record)
 
     async def _is_rejected(self, payment: NotedPayment, identity: bytes) -> bool:
-        """Whether enough nodes show a payment as rejected, and none as made.
+        """Whether a payment was rejected, as two nodes or two proofs show.
 
         One node could say so of a payment that was made, and have it made twice. That would cost
         nothing if the money stays with its owner.
         """
         views = await self._submitter.delivery.views(identity)
         executed = [one for one in views if one.state in EXECUTED]
-        is_enough = len(executed) >= (WITNESSES_MIN if payment.is_to_other else 1)
-        return is_enough and all(one.rejections for one in executed)
+        if not executed or not all(one.rejections for one in executed):
+            return False
+        if len(executed) >= WITNESSES_MIN or not payment.is_to_other:
+            return True
+        before, intent = payment.before, self._submitter.lately.find(identity)
+        if before is None or intent is None or intent.is_shown_by is None:
+            return False
+        with suppress(ClientFault):
+            await self._prove(intent, intent.is_shown_by)
+            after = await self._proofs.existing(before.address)
+            return (after.free, after.reserved) == (before.free, before.reserved)
+        return False

@@ -1,21 +1,15 @@
 """Quotes and pays for purchases.
 
 A payment is noted beside the wallet's file until its outcome is known. So a call that is repeated
-finds the purchase or the note, and pays again only if it is told to.
+finds the purchase or resumes the payment, and pays again only if it is told to.
 """
 
-from collections.abc import Iterator
-from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import Final
 
-from msgspec import msgpack
-
-from outcry.client import amounts, faults
+from outcry.client import amounts
 from outcry.client.amounts import Amount
-from outcry.client.envelopes.submission import LIFETIME_BLOCKS
 from outcry.client.wallet import parse_address
-from outcry.exchange.types.faults import InsufficientFunds, MalformedEnvelope
+from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.amm.client.routing import Quote
 from outcry.features.amm.client.viewer import SLIPPAGE_PERCENT
 from outcry.features.leases.types import FileToLease
@@ -23,6 +17,7 @@ from outcry.features.marketplace.client.destinations import checked_address
 from outcry.features.marketplace.client.faults import PurchaseRepeated
 from outcry.features.marketplace.client.sending import ShopSender
 from outcry.features.marketplace.client.viewer import ListingDetails
+from outcry.features.marketplace.lib.bundles import check_fields
 from outcry.features.marketplace.lib.faults import DraftInvalid
 from outcry.features.marketplace.types.actions import BuyItem, PaymentRoute
 from outcry.features.marketplace.types.documents import OrderNote
@@ -33,15 +28,6 @@ from outcry.features.marketplace.types.terms import OPEN
 from outcry.primitives.ipfs.cid import to_text
 from outcry.primitives.text.human_text import same_words
 from outcry.primitives.text.wording import listed, quoted
-
-PENDING_BLOCKS: Final = 2 * LIFETIME_BLOCKS  # a payment is void then, even if it was signed again
-_NOT_PAID: Final = (
-    MalformedEnvelope,
-    faults.KeysUnproven,
-    faults.NodeUnreachable,
-    faults.NotSent,
-    faults.RefusedByNode,
-)
 
 
 @dataclass(frozen=True)
@@ -131,22 +117,24 @@ class BuyingMethods(ShopSender):
         Only the seller can read `address` and `message`. Goods need an address. If the shipping
         option serves only some countries, end it with one of them, or pass `country`, such as "DE".
 
-        Errors: `PurchaseRepeated` if you have an open or interrupted purchase from this listing,
-        unless you ask for `another`; `DestinationRefused`; E363 if the listing has changed; any
-        error from `confirm`.
+        Errors: `PurchaseRepeated` if you have an open purchase from this listing, or an interrupted
+        call has paid, unless you ask for `another`; `DestinationRefused`; E363 if the listing has
+        changed; any error from `confirm`.
         """
         view, address = quote.listing.view, quote.destination(address, country)
-        wanted = f"buy {self._client.network.hex()} {self._client.address.hex()} {view.number}"
+        purpose = f"buy listing {view.number}"
         order = OrderNote(self._public, address, message)
         note = await self._upload_note(order, bytes.fromhex(quote.listing.document.seller_key[2:]))
         action, status = self._action(quote, note), await self._client.status()
         if quote.conversion is not None:
             self._client.liquidity._accepted(quote.conversion, action)
+        check_fields(action)
         if not another:
-            await self._check_first(view.number, wanted, status.height)
-        pending = note.cid, status.time_ms, status.height + PENDING_BLOCKS
-        with self._noted(wanted, msgpack.encode(pending)):
-            await self._client.confirm(await self._send(action))
+            await self._check_first(view.number, purpose)
+        async with self._client.once([action], purpose=purpose, another=another) as sent:
+            await self._client.confirm(sent)
+        if sent.begun_ms is not None and sent.receipt is None:
+            raise PurchaseRepeated("an earlier payment for this listing was executed")
 
         async def find() -> PurchaseView | None:
             bought = await self._bought(view.number)
@@ -178,34 +166,16 @@ class BuyingMethods(ShopSender):
         page = await self.purchases_of(self._client.address, role="buyer", limit=PAGE_ITEMS_MAX)
         return [one for one in page.purchases if one.listing == listing]
 
-    async def _check_first(self, listing: int, wanted: str, height: int) -> None:
-        """Check that no earlier call has paid, or still can. Errors: `PurchaseRepeated`."""
-        bought, notes = await self._bought(listing), self._client.wallet.withdrawals
-        earlier = [one for one in bought if one.state in OPEN]
+    async def _check_first(self, listing: int, purpose: str) -> None:
+        """Check that a new payment is no repetition. Errors: `PurchaseRepeated`."""
+        notes, wanted = self._client.wallet.withdrawals, self._client._wanted(purpose)
         if left := notes.left(wanted):
-            _, since_ms, last_valid = msgpack.decode(left.signed[0], type=tuple[bytes, int, int])
-            paid = [one for one in bought if one.paid_ms >= since_ms]
-            (notes.end if paid or height > last_valid else notes.release)(left)
-            earlier = paid or earlier
-        if earlier:
-            raise PurchaseRepeated(f"you have already bought this, as purchase {earlier[0].number}")
-        if notes.has(wanted) or any(note.wanted == wanted for note in notes.held):
+            notes.release(left)
+            return  # it is resumed
+        if any(note.wanted == wanted for note in notes.starting_with(wanted)):
             raise PurchaseRepeated("an earlier payment for this listing may still be executed")
-
-    @contextmanager
-    def _noted(self, wanted: str, pending: bytes) -> Iterator[None]:
-        """Leave a note behind if the body ends without knowing whether it has paid."""
-        notes = self._client.wallet.withdrawals
-        note = notes.begin(wanted, pending)
-        try:
-            yield
-        except _NOT_PAID:
-            notes.end(note)
-            raise
-        else:
-            notes.end(note)
-        finally:
-            notes.release(note)
+        if earlier := [one for one in await self._bought(listing) if one.state in OPEN]:
+            raise PurchaseRepeated(f"you have already bought this, as purchase {earlier[0].number}")
 
     async def _explain(self, action: object, code: str, /) -> tuple[str, str] | None:
         if not isinstance(action, BuyItem) or code != InsufficientFunds.code:

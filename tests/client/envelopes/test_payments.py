@@ -167,18 +167,32 @@ def test_a_payment_that_lacks_money_or_a_payee_is_not_signed_and_can_be_made_lat
     assert scene.paid() == 2_000
 
 
-@pytest.mark.parametrize(("nodes", "notes"), [(1, 1), (2, 0)])
-def test_a_rejection_ends_a_note_only_if_two_nodes_show_it(scene, nodes, notes):
-    others = [scene.liar.node.url][: nodes - 1]
-    actions = [Pay(DOLLAR, 2_000 * USD, scene.payee.account)] * 2
+@pytest.mark.parametrize(("dollars", "notes"), [(2_000, 0), (100, 1)])
+def test_one_node_s_rejection_ends_a_note_only_if_the_balances_are_unchanged(scene, dollars, notes):
+    actions = [Pay(DOLLAR, dollars * USD, scene.payee.account)] * 2
+    scene.liar.script = showing_outcome(rejections=[[0, "E105"], [1, "E105"]])
     with (
-        scene.program(*others) as trader,
+        scene.program() as trader,
         pytest.raises(OrderRejected) as rejected,
         trader.once(actions) as sent,
     ):
         trader.confirm(sent)
     assert len(scene.notes()) == notes
     assert str(getattr(rejected.value, "__notes__", "")).count("--another") == notes
+
+
+def test_two_nodes_confirm_a_rejection(scene):
+    """Another payment takes the money after it was checked."""
+
+    def script(request):
+        if request.envelopes:
+            with Trader.connect(scene.liar.node.url, scene.payer) as rival:
+                rival.confirm(rival.transfer("USD", 1, 1))
+
+    scene.liar.script = script
+    with pytest.raises(OrderRejected, match="when its turn came"):
+        scene.pay(1_000, scene.liar.node.url)
+    assert scene.notes() == []
 
 
 def test_a_rejected_transfer_to_an_own_account_can_simply_be_repeated(scene):

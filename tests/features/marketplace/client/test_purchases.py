@@ -15,7 +15,6 @@ from outcry.features.marketplace.client import (
     DraftShipping,
     DraftVariant,
     MarketplaceViewer,
-    buying,
     sending,
     steps,
 )
@@ -162,21 +161,19 @@ def test_another_program_does_not_repeat_an_interrupted_payment(
     buyer.wallet.save(tmp_path / "wallet", "secret", light=True)
     wire = interrupt(buyer, listing := sell(seller))
     with Trader.connect(outcry_node.url, Wallet.load(tmp_path / "wallet", "secret")) as again:
-        with pytest.raises(PurchaseRepeated, match="may still"):
-            buy(again, listing)
         buyer.confirm(*buyer.send_many([wire]))
         take(seller, "ship", 1)
         take(buyer, "confirm", 1)
-        with pytest.raises(PurchaseRepeated, match="purchase 1"):
+        with pytest.raises(PurchaseRepeated, match="was executed"):
             buy(again, listing)
     assert free(buyer)["USD"] == 75 * USD
 
 
 @pytest.mark.long
-def test_a_payment_that_has_expired_stops_no_other(seller, buyer, interrupt, monkeypatch):
-    monkeypatch.setattr(buying, "PENDING_BLOCKS", -1)
-    interrupt(buyer, listing := sell(seller))
+def test_a_repetition_takes_the_nonce_of_a_payment_that_a_node_holds_back(seller, buyer, interrupt):
+    wire = interrupt(buyer, listing := sell(seller))
     assert buy(buyer, listing) == 1
+    assert [one.code for one in buyer.send_many([wire])] == ["E104"]
 
 
 def test_mistakes_are_named_before_anything_is_sent(seller, buyer):
@@ -290,7 +287,7 @@ def test_an_unusable_record_stops_a_purchase(seller, buyer, interrupt, tmp_path)
     wire = interrupt(buyer, listing)
     with damaged(folder), pytest.raises(RecordUnusable):
         buy(buyer, listing)
+    buyer.confirm(*buyer.send_many([wire]))
     with pytest.raises(PurchaseRepeated):
         buy(buyer, listing)
-    buyer.confirm(*buyer.send_many([wire]))
     assert free(buyer)["USD"] == 75 * USD
