@@ -22,7 +22,7 @@ import { warnIfInterrupted } from "../app/interruptions.ts";
 import { explain } from "../app/notices.ts";
 import { checkParameters, governedNetwork } from "../app/parameters.ts";
 import { t } from "../app/texts.ts";
-import { drawing, drawnUnits, idleUnits } from "../orders/margin/backing.ts";
+import { drawing, drawnUnits, freeUnits, idleUnits } from "../orders/margin/backing.ts";
 import { smaller } from "../orders/margin/leverage.ts";
 import { removing } from "../orders/margin/operations.ts";
 import { carryOutAll, inTurn, refreshFunds } from "../orders/sending.ts";
@@ -203,7 +203,7 @@ async function drawAndSend(transfer: Transfer): Promise<void> {
     });
   } catch (error) {
     if (!(error instanceof Refused) || error.isInDoubt) throw error;
-    return fail(transfer, error, false);
+    if (freeUnits(token) < BigInt(units)) return fail(transfer, error, false);
   } finally {
     drawingHere.delete(id);
   }
