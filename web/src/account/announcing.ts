@@ -3,7 +3,7 @@
 import { digest, hex, type TransferredView, unhex } from "@outcry/protocol";
 import { computed } from "@preact/signals";
 import { network } from "../app/connection.ts";
-import { notify } from "../app/notices.ts";
+import { NOTICES_MAX, notices, notify, retract } from "../app/notices.ts";
 import { t } from "../app/texts.ts";
 import { amount, shortened } from "../ui/format.ts";
 import { address } from "./session.ts";
@@ -21,9 +21,14 @@ const ownAccounts = computed(() => {
   return [owner, ...subaccounts.map((hash) => hex(hash.slice(0, ADDRESS_BYTES)))];
 });
 
+let lastText = "";
+
 export function announcePayment({ sender, token, units }: TransferredView): void {
   const known = network.token(token);
   if (!known || ownAccounts.peek().includes(sender.toLowerCase())) return;
   const sum = `${amount(units, known.decimals)} ${known.symbol}`;
-  notify(t("account.received", { sum, sender: shortened(sender) }));
+  // Anybody can send dust, and a flood of it must not push out the warnings.
+  if (notices.peek().length >= NOTICES_MAX) retract(lastText);
+  lastText = t("account.received", { sum, sender: shortened(sender) });
+  notify(lastText);
 }

@@ -11,7 +11,7 @@ export interface Notice {
   tone: "news" | "error";
 }
 
-const NOTICES_MAX = 3; // more: the oldest news goes, or else the oldest error
+export const NOTICES_MAX = 3; // more: the oldest goes
 const SHOWN_MS = { news: 5_000, error: 20_000 };
 const REASON_CHARACTERS_MAX = 600;
 
@@ -21,9 +21,7 @@ let count = 0;
 export function notify(text: string, tone: Notice["tone"] = "news"): void {
   const id = ++count;
   const others = notices.peek().filter((notice) => notice.text !== text);
-  const evicted =
-    others.length >= NOTICES_MAX && (others.find((one) => one.tone === "news") ?? others[0]);
-  notices.value = [...others.filter((one) => one !== evicted), { id, text, tone }];
+  notices.value = [...others, { id, text, tone }].slice(-NOTICES_MAX);
   setTimeout(() => dismiss(id), SHOWN_MS[tone]);
 }
 
