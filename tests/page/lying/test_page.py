@@ -226,7 +226,8 @@ def test_no_call_is_signed_again_after_a_node_calls_its_nonce_used(page, liar, j
         press(open_account(page), "Withdraw")
         dialog.get_by_label("Amount").fill("10")
         press(dialog, "Withdraw USD")
-        expect(dialog).to_contain_text("E104")
+        until(page, lambda: len(liar.captured) == 2)  # the first draws on the margin
+        expect(dialog).to_contain_text("Withdrawal of 10 USD")
 
     calls = {
         order: Intent({Place: 1}, {"USD": 5}),

@@ -121,7 +121,8 @@ export function advance(
   const found = [draft.peek(), ...stored(kept.peek()).peek()].find((one) => one?.id === id);
   if (found?.stage !== stage) return false;
   const isNewStage = (news.stage ?? stage) !== stage || news.failure;
-  put({ ...found, ...(isNewStage ? { sinceMs: Date.now() } : {}), ...news });
+  // What a node has refused may go on all the same.
+  put({ ...found, ...(isNewStage ? { sinceMs: Date.now(), failure: "" } : {}), ...news });
   return true;
 }
 

@@ -67,6 +67,8 @@ function Form() {
     edit(UNSET);
     isFormOpen.value = false;
   };
+  // Its limit is only a guard against a gap, and no price that the trader has chosen.
+  const isStopAtMarket = ticket?.kind === "stop" && form.value.type === "market";
   return (
     <form id={FORM_ID} ref={element} class="order-fields" onSubmit={submit}>
       <Price />
@@ -78,7 +80,7 @@ function Form() {
       </div>
       <OrderPriceCheck
         market={market.value}
-        order={obstacle ? undefined : ticket}
+        order={obstacle || isStopAtMarket ? undefined : ticket}
         offers={setting.value.offers}
         index={perpetual.value?.index}
       />
