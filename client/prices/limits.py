@@ -182,7 +182,7 @@ class Limits:
         argument = f'place_when(order, Trigger.{turn.upper()}, "{first}", trail="{trail}")'
         command = f"outcry order when {grid.symbol} {turn} {first} {word} SIZE --trail {trail}"
         terms = f"begin with a trigger at {first} {grid.quote.symbol}"
-        self.confirm(LimitNeeded(lacking(grid.symbol, trusted), terms, argument, command))
+        self.confirm(LimitNeeded(market_lacking(grid, trusted), terms, argument, command))
 
     # Orders
 
@@ -279,6 +279,12 @@ def lacking(what: str, trusted: Trusted | None = None, slippage_ppm: int = 0) ->
         return f"no signed price is available for {what}"
     percent = 100 * max(ROOM_PPM, slippage_ppm) / PPM
     return f"the quote is more than {percent:g}% from the fair price of {what}"
+
+
+def market_lacking(grid: Grid, trusted: Trusted | None, slippage_ppm: int = 0) -> str:
+    """`lacking` for a market, with its `trusted` price in ticks."""
+    fair = f", which is {grid.price_text(round(trusted.price))}" if trusted else ""
+    return lacking(grid.symbol, trusted, slippage_ppm) + fair
 
 
 def price_needed(reason: str, side: Side, what: str, price: str) -> LimitNeeded:

@@ -12,7 +12,14 @@ from msgspec import structs
 
 from outcry.client.amounts import Grid, text
 from outcry.client.faults import LimitNeeded
-from outcry.client.prices.limits import ROOM_PPM, Trusted, lacking, worst_rate, worst_ticks
+from outcry.client.prices.limits import (
+    ROOM_PPM,
+    Trusted,
+    lacking,
+    market_lacking,
+    worst_rate,
+    worst_ticks,
+)
 from outcry.client.viewer import Viewer
 from outcry.exchange.types.actions import PRICE_TICKS_MAX, Side
 from outcry.exchange.types.genesis import PPM
@@ -45,6 +52,9 @@ async def limited_quote(viewer: Viewer, quote: Quote, slippage_ppm: int) -> Quot
     give, get = text(quote.bounds.give, given), text(quote.bounds.get, got)
     terms = f"give at most {give} {given.symbol} for at least {get} {got.symbol}"
     reason = lacking(f"{got.symbol} in {given.symbol}", trusted, slippage_ppm)
+    if trusted is not None:
+        worth = text(floor(quote.bounds.give * trusted.price), got)
+        reason += f", at which {give} {given.symbol} are worth {worth} {got.symbol}"
     own = give if quote.bounds.is_exact_output else get
     return replace(
         quote, needs_limit=LimitNeeded(reason, terms, f'limit="{own}"', f"--limit {own}")
@@ -95,7 +105,7 @@ async def limited_plan(
     if trusted is not None and (limited := _plan_within(viewer, plan, trusted, slippage_ppm)):
         viewer._limits.note(limited.deposit, trusted.height)
         return replace(limited, priced_at=trusted.height)
-    reason = lacking(grid.symbol, trusted, slippage_ppm)
+    reason = market_lacking(grid, trusted, slippage_ppm)
     impact_ppm = plan.swap.impact_ppm if plan.swap else 0
     price = max(1, round(Fraction(plan.price) / Fraction(grid.price_step)))
     return replace(plan, needs_limit=pool_price_needed(reason, grid, price, impact_ppm))

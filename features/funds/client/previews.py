@@ -11,7 +11,7 @@ from outcry.client.evm.network_pin import NetworkPin
 from outcry.client.faults import AmountOffGrid, LimitNeeded
 from outcry.client.genesis import find_token
 from outcry.client.prices.benchmarks import read_reference
-from outcry.client.prices.limits import ROOM_PPM, lacking
+from outcry.client.prices.limits import ROOM_PPM, lacking, market_lacking
 from outcry.client.prices.price_check import PriceCheck
 from outcry.client.viewer import Viewer
 from outcry.client.wallet import Wallet
@@ -169,7 +169,7 @@ async def limit_needed(
     price = Fraction(root**2 * market.lot_units, market.tick_units << 192)
     room_ppm = max(ROOM_PPM, request.slippage_ppm)
     if trusted is None or abs(price - trusted.price) * PPM > trusted.price * room_ppm > 0:
-        reason = lacking(grid.symbol, trusted, room_ppm)
+        reason = market_lacking(grid, trusted, room_ppm)
         return pool_price_needed(reason, grid, max(1, round(price)))
     return None
 

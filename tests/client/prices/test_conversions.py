@@ -21,7 +21,7 @@ def test_a_false_reference_price_does_not_let_a_conversion_pass(scene, exact_out
     pools = scene.trader.liquidity
     quote = pools.quote(202, "USD", "XOM", exact_output=exact_output)
     for send in pools.convert, lambda it: pools.pay(it, scene.maker.address), lambda it: it.action:
-        with pytest.raises(LimitNeeded, match="more than 5% from"):
+        with pytest.raises(LimitNeeded, match=r"more than 5% from .* USD are worth \S+ XOM"):
             send(quote)
 
 
