@@ -66,6 +66,10 @@ class KnownMarkets:
         """The spot markets by number."""
         return {number: one for number, one in self._markets.items() if not one.is_perpetual}
 
+    def perpetual_markets(self) -> Mapping[int, Terms]:
+        """The terms of the perpetual markets, by number."""
+        return self._terms
+
     def perpetual_symbols(self) -> list[str]:
         return [terms.market.symbol for terms in self._terms.values()]
 

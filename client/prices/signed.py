@@ -21,7 +21,6 @@ from outcry.client.envelopes.proofs import counters_of
 from outcry.client.faults import ClientFault
 from outcry.client.logs import get_logger
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, margin_token
-from outcry.features.perpetuals.rules.terms import terms_of
 from outcry.primitives.codec import UNDECODABLE
 
 if TYPE_CHECKING:
@@ -63,10 +62,7 @@ class SignedPrices:
         self._marks: Marks | None = None
         self._read_s, self._jumps_read = 0.0, 0
         self._reading = trio.Lock()
-        exchange = viewer.genesis.exchange
-        self._margin = margin_token(exchange)
-        collateral = [terms.collateral for terms in terms_of(exchange) if terms.collateral]
-        self._tokens = {self._margin, *(one.token for one in collateral)}
+        self._margin = margin_token(viewer.genesis.exchange)
 
     @classmethod
     def note_jump(cls) -> None:
@@ -75,7 +71,9 @@ class SignedPrices:
 
     def covers(self, *tokens: int) -> bool:
         """Whether the counters can have a price for each of these tokens."""
-        return self._tokens.issuperset(tokens)
+        markets = self._viewer._known.perpetual_markets().values()
+        priced = {self._margin, *(one.collateral.token for one in markets if one.collateral)}
+        return priced.issuperset(tokens)
 
     def forget(self) -> None:
         """Prove the marks again before their next use."""
@@ -125,8 +123,7 @@ class SignedPrices:
             raise ValueError("by this machine's clock, the epoch of that state is over")
 
     def _marks_in(self, height: int, counters: list[Any]) -> Marks:
-        known = self._viewer._known
-        found = sorted(map(known.find_perpetual, known.perpetual_symbols()), key=lambda it: it[0])
+        found = sorted(self._viewer._known.perpetual_markets().items())
         ticks: dict[int, int] = {}
         worth = {} if self._margin is None else {self._margin: Fraction(1)}
         for (number, terms), (mark, *_) in zip(found, _contracts(counters), strict=False):

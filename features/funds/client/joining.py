@@ -1,7 +1,8 @@
 """Takes a ticket for a note of the wallet, and finds it again after an interruption."""
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
+from outcry.client.faults import LimitNeeded
 from outcry.client.trader import Trader
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.funds.client.previews import (
@@ -66,7 +67,7 @@ class QueueJoiner(Shareholder):
             await _check(trader, request, fund, action, fees, funds)
             needed = await limit_needed(trader, trader.wallet, request, fund, offer)
             if approve is not None:
-                approve(replace(await self._preview(fund, action, fees), needs_limit=needed))
+                approve(await self._preview(fund, action, fees, needed))
             if needed is not None:
                 trader._limits.confirm(needed)
             if joined := await self._joined(trader, begun):  # while the user was deciding
@@ -94,7 +95,9 @@ class QueueJoiner(Shareholder):
             )
             return any(isinstance(one, Shielding) and one.address == action.address for one in own)
 
-    async def _preview(self, fund: FundView, action: JoinQueue, fees: Pair) -> FundPreview:
+    async def _preview(
+        self, fund: FundView, action: JoinQueue, fees: Pair, needed: LimitNeeded | None
+    ) -> FundPreview:
         wanted = fund.fund, action.shares, action.level
         async with self._holdings.newest() as wallet:
             score = (await self._scorer_for(wallet, fund)).ticket(*wanted)
@@ -109,7 +112,7 @@ class QueueJoiner(Shareholder):
             warnings.append("at the last day's pace this ticket expires before its batch is full")
         check = await check_shares(self._viewer, fund, action.shares)
         return FundPreview(
-            fund, [action.shares], cost, fees, score, warnings, offer, wait_ms, check
+            fund, [action.shares], cost, fees, score, warnings, offer, wait_ms, check, needed
         )
 
 

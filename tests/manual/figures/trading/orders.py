@@ -9,6 +9,7 @@ from outcry.client import Trader
 from outcry.client.envelopes.nonces import FENCE_NONCES
 from outcry.client.orders.placing import SLICE_S_DEFAULT
 from outcry.client.orders.switch import SIGNS_OF_LIFE
+from outcry.client.prices.limits import STOP_ROOM_PPM
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.matching.fillability import FOK_MAKERS_MAX
 from outcry.exchange.orders import all_or_none, at_market, percentage_of_volume, twaps
@@ -39,6 +40,7 @@ assert SCALED.max == actions.ACTIONS_ITEMS_MAX
 assert SCALED.default == inspect.signature(Trader.scale).parameters["orders"].default
 
 FIGURES = [
+    f"of at most {STOP_ROOM_PPM // 10_000}%, a stop-loss",
     f"`trader.batch` sends up to {actions.ACTIONS_ITEMS_MAX} actions",
     f"of at most {actions.CLIENT_ID_CHARS_MAX} characters",
     f"at most {OPEN_ORDERS_PER_ACCOUNT_MAX:,} open orders",
