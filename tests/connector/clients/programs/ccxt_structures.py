@@ -76,6 +76,8 @@ async def other_methods(exchange):
     assert (await call("fetch_bids_asks", [SYMBOL]))[SYMBOL]["ask"] == 1.002
     assert (await call("transfer", "USD", 1, "spot", "linear"))["id"]
     if not is_futures:
+        bought = await call("create_market_buy_order_with_cost", SYMBOL, 100)
+        assert 99.9 < bought["cost"] <= 100, bought
         return
     order = {"symbol": SYMBOL, "type": "limit", "side": "buy", "amount": 5, "price": 0.97}
     ids = [one["id"] for one in await call("create_orders", [order, order])]
