@@ -33,7 +33,6 @@ from outcry.cli.output import (
     say,
     warn,
 )
-from outcry.cli.wallet.payments import note_payments
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
@@ -257,6 +256,7 @@ async def open_trader(
     through the vault if `speak_through_vault` was given an endpoint.
     Errors: those of `Trader.connect`; `InvalidKey`.
     """
+    from outcry.cli.wallet.payments import note_payments
     from outcry.client import Trader
 
     if not is_number(account):

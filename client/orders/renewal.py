@@ -105,8 +105,16 @@ class Renewing(Viewer):
         if not 0 <= (expires_ms := now_ms + milliseconds(valid_s)) <= AMOUNT_MAX:
             most = duration_text(AMOUNT_MAX - now_ms)
             raise AmountOffGrid(f"no key can be valid for that time; give 0 to {most}")
-        signer, terms = (self.wallet.evm, self.genesis.domain()), (key, scope, expires_ms, sequence)
-        wire = sign_authorization(*signer, *terms, subaccount=wanted.subaccount, broker=broker)
+        wire = sign_authorization(
+            self.wallet.evm,
+            self.genesis.domain(),
+            key,
+            scope,
+            expires_ms,
+            sequence,
+            subaccount=wanted.subaccount,
+            broker=broker,
+        )
         self._grants.note(sequence, key, scope)
         owner = self._submitter.acting_for(self.wallet.account, self.wallet.account)
         intent = Intent(owner, (), LIFETIME_BLOCKS)

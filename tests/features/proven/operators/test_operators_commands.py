@@ -127,6 +127,7 @@ def test_the_doctor_compares_the_running_state_with_the_chain(node, proven):
     proven("vote", FILE, "--yes")
     assert [one.state for one in check_proven(config, node.genesis)] == ["ok", "ok"]
     with Trader.connect(node.url, node.operator) as operator:
+        operator.confirm(operator.validators.authorize_staking())
         operator.confirm(operator.batch([OperateState(replace(node.terms, block_slots=33))]))
     assert [one.what[:4] for one in check_proven(config, node.genesis)] == ["E792"]
 
