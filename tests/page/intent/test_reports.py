@@ -10,6 +10,7 @@ from outcry.devnet.steering import steer
 from outcry.exchange.envelope import Scope
 from tests.page.intent.conftest import MARKET, PATH
 from tests.page.trading import Form, cell, fact, press, rows, show
+from tests.waiting import wait_until
 
 SPOT = "XOM-USD"
 EVERYTHING = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW
@@ -81,7 +82,7 @@ def test_orders_and_fills_lead_to_the_explorer(sign_in, wallet):
     expect(cell(rows(page, "Fills"), "Time").get_by_role("link")).to_have_attribute("href", block)
 
 
-def test_nothing_is_cut_off_at_1280_px(sign_in, wallet, holder, mark):
+def test_nothing_is_cut_off_at_1280_px(sign_in, wallet, holder, maker, mark):
     holder.confirm(holder.perpetuals.protect(MARKET, take_profit=mark + 90, stop_loss=mark - 90))
     page = sign_in(wallet=wallet, path=PATH, screen={"viewport": {"width": 1280, "height": 720}})
     form = Form(page)
@@ -95,6 +96,8 @@ def test_nothing_is_cut_off_at_1280_px(sign_in, wallet, holder, mark):
         show(page, tab)
         expect(rows(page, tab).first).to_be_visible()
         assert page.evaluate(CUT_OFF) == []
+    page.get_by_role("button", name="Cancel all").click()  # later tests need the book empty
+    wait_until(lambda: page.title() and not maker.book(MARKET).bids)
 
 
 @pytest.mark.usefixtures("holder")
