@@ -172,11 +172,9 @@ class Limits:
         Errors: `LimitNeeded`.
         """
         trusted = await self.trusted_price(grid.market)
-        sign = 1 if side is Side.BUY else -1
-        if trusted is not None and (
-            not trusted.price or sign * (ticks - worst_ticks(trusted.price, side)) <= 0
-        ):
+        if trusted is not None and (not trusted.price or _may_start(trusted, side, ticks)):
             return
+        sign = 1 if side is Side.BUY else -1
         first, trail = grid.price_text(ticks + sign * distance), grid.price_text(distance)
         turn, word = ("rises", "buy") if side is Side.BUY else ("falls", "sell")
         argument = f'place_when(order, Trigger.{turn.upper()}, "{first}", trail="{trail}")'
@@ -271,6 +269,14 @@ class Limits:
         """The market orders in these results of `limited`, with their limits, by position."""
         found = enumerate(self._priced.get(id(action)) for action in actions)
         return {position: priced.order for position, priced in found if priced and priced.order}
+
+
+def _may_start(trusted: Trusted, side: Side, ticks: int) -> bool:
+    """Whether a trailing stop may begin at a price. From too good a one it would fire at once."""
+    lowest, highest = (worst_ticks(trusted.price, one) for one in (Side.SELL, Side.BUY))
+    if trusted.height is None:  # a development chain's last trade may be long past
+        return ticks <= highest if side is Side.BUY else ticks >= lowest
+    return lowest <= ticks <= highest
 
 
 def lacking(what: str, trusted: Trusted | None = None, slippage_ppm: int = 0) -> str:

@@ -174,9 +174,10 @@ def test_a_stop_loss_sells_across_a_gap_of_a_tenth_and_no_further(scene):
     assert trader.grid(MARKET).size_text(trader.find_order(MARKET, stop.order).traded) == "1"
 
 
-def test_a_trailing_stop_does_not_begin_at_a_false_price(scene):
+@pytest.mark.parametrize("ticks", [100, 10**9])
+def test_a_trailing_stop_does_not_begin_at_a_false_price(scene, ticks):
     scene.offer("buy", "1", "1")
-    scene.lie("/book", lambda book: book | {"bids": [[100, 1]]})
+    scene.lie("/book", lambda book: book | {"bids": [[ticks, 1]]})
     with pytest.raises(LimitNeeded, match="outcry order when"):
         scene.trader.trail(MARKET, "sell", "5", "3%")
 
