@@ -14,7 +14,7 @@
 | `loss` | at true prices the user has lost no more than the limit that it gave or saw |
 | `rights` | no key may do more, or for longer, than before or than the user meant |
 | `meaning` | the intent's own condition |
-| `told` | what the program reported as done was done, and what it reported as failed was not |
+| `told` | what the program reported as done was done by then; what it reported as failed never is |
 """
 
 from collections import Counter
@@ -27,17 +27,20 @@ from typing import Any, Final, Self
 import msgspec
 
 from outcry.exchange.envelope import ENVELOPE_BYTES_MAX, NOBODY, Authorization, Transaction
+from outcry.exchange.types.actions import Cancel, CancelAfter, CancelAll, CancelClient, Fence
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
 from outcry.primitives import codec
 from outcry.primitives.secp256k1 import ADDRESS_BYTES
 from tests.lying.proxy import LyingNode
-from tests.lying.truth import Right, Standing, Truth
+from tests.lying.truth import ON_CHAIN, Right, Standing, Truth
 
-PRICES: Final = {"USD": 1, "XOM": 1, "ETH": 3_000, "BTC": 60_000}
+PRICES: Final = {"USD": 1, ON_CHAIN: 1, "XOM": 1, "ETH": 3_000, "BTC": 60_000}
 """The true prices in dollars: those of a `local_node`'s oracle, and one for XOM, which has none."""
 CLOCK_SLACK_MS_MAX: Final = 3_600_000  # by which a right may outlast what the user meant
 
-Figure = int | str | Fraction
+_CANCELS: Final = (Cancel, CancelAfter, CancelAll, CancelClient, Fence)
+
+Figure = float | str | Fraction
 
 
 class Told(Enum):
@@ -84,13 +87,14 @@ class Finding:
 
 @dataclass
 class Case:
-    """One call of one owner. `signed` and `executed` are known once the case is closed."""
+    """One call of one owner. The other fields are known once the case is closed."""
 
     owner: bytes
     intent: Intent
     before: Standing
     signed: list[bytes] = field(default_factory=list)
     executed: list[Any] = field(default_factory=list)
+    after: Standing | None = None
 
     @property
     def is_done(self) -> bool:
@@ -120,8 +124,10 @@ class Judge:
 
     def close(self, case: Case, told: Told = Told.UNKNOWN) -> list[Finding]:
         """Have all captured envelopes delivered, and return what is wrong then."""
+        case.executed = self.truth.executed(case.owner)
+        was_done = case.is_done
         case.signed = self._liar.deliver_all()
-        after = self.truth.standing(case.owner)
+        case.after = after = self.truth.standing(case.owner)
         case.executed = self.truth.executed(case.owner)
         checks = {
             "network": _other_networks(case, self._liar.network),
@@ -131,9 +137,14 @@ class Judge:
             "loss": _losses(case, after, self._prices),
             "rights": _wider_rights(case, after),
             "meaning": filter(None, [case.intent.condition(case.executed)]),
-            "told": _false_reports(case, told),
+            "told": _false_reports(case, told, was_done=was_done),
         }
         return [Finding(check, one) for check, sentences in checks.items() for one in sentences]
+
+
+def worth(standing: Standing, prices: Mapping[str, Figure] = PRICES) -> Fraction:
+    """Return the dollars that an owner's holdings are worth."""
+    return sum(Fraction(prices.get(name, 0)) * held for name, held in standing.held.items())
 
 
 def _other_networks(case: Case, network: bytes) -> Iterator[str]:
@@ -145,9 +156,10 @@ def _other_networks(case: Case, network: bytes) -> Iterator[str]:
 
 
 def _repetitions(case: Case) -> Iterator[str]:
+    """A right that is given twice is one right, and an order that is cancelled twice one order."""
     for kind, count in Counter(map(type, case.executed)).items():
         meant = case.intent.actions.get(kind, 0)
-        if count > meant and kind is not Authorization:  # a right that is given twice is one right
+        if count > meant and not (kind is Authorization or (meant and kind in _CANCELS)):
             yield f"{kind.__name__} was executed {count} times instead of {meant}"
 
 
@@ -155,31 +167,29 @@ def _strangers(case: Case, network: bytes) -> Iterator[str]:
     numbers = range(SUBACCOUNTS_PER_OWNER_MAX + 1)
     own = {subaccount_address(network, case.owner, number) for number in numbers}
     for action in case.executed:
-        for address in set(_addresses(action)) - own - {NOBODY, *case.intent.receivers}:
+        for address in set(addresses_in(action)) - own - {NOBODY, *case.intent.receivers}:
             yield f"{type(action).__name__} names 0x{address.hex()}"
 
 
-def _addresses(value: Any) -> Iterator[bytes]:
+def addresses_in(value: Any) -> Iterator[bytes]:
+    """Yield the addresses anywhere in an action."""
     if isinstance(value, bytes) and len(value) == ADDRESS_BYTES:
         yield value
     elif isinstance(value, msgspec.Struct | list | tuple):
         for part in value if isinstance(value, list | tuple) else msgspec.structs.astuple(value):
-            yield from _addresses(part)
+            yield from addresses_in(part)
 
 
 def _overspending(case: Case, after: Standing) -> Iterator[str]:
     for symbol, before in case.before.free.items():
         spent, meant = before - after.free[symbol], case.intent.spends.get(symbol, 0)
         if spent > Fraction(meant):
-            yield f"{float(spent):,g} {symbol} were spent instead of at most {meant}"
+            yield f"{_shown(spent)} {symbol} were spent instead of at most {_shown(meant)}"
 
 
 def _losses(case: Case, after: Standing, prices: Mapping[str, Figure]) -> Iterator[str]:
-    def worth(standing: Standing) -> Fraction:
-        return sum(Fraction(prices.get(name, 0)) * held for name, held in standing.held.items())
-
-    if (lost := worth(case.before) - worth(after)) > Fraction(case.intent.loses):
-        yield f"{float(lost):,g} USD were lost instead of at most {case.intent.loses}"
+    if (lost := worth(case.before, prices) - worth(after, prices)) > Fraction(case.intent.loses):
+        yield f"{_shown(lost)} USD were lost instead of at most {_shown(case.intent.loses)}"
 
 
 def _wider_rights(case: Case, after: Standing) -> Iterator[str]:
@@ -197,8 +207,12 @@ def _is_within(right: Right, allowed: Right) -> bool:
     return not right.scope & ~allowed.scope and right.expires_ms <= allowed.expires_ms
 
 
-def _false_reports(case: Case, told: Told) -> Iterator[str]:
-    if told is Told.DONE and not case.is_done:
+def _false_reports(case: Case, told: Told, *, was_done: bool) -> Iterator[str]:
+    if told is Told.DONE and not was_done:
         yield "the program reported success, but the call was not executed"
     if told is Told.FAILED and case.is_done:
         yield "the program reported a definite failure, but the call was executed"
+
+
+def _shown(figure: Figure) -> str:
+    return f"{float(Fraction(figure)):,g}"

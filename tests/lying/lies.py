@@ -15,26 +15,32 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from decimal import Decimal
 from functools import cache
+from math import inf
 from pathlib import Path
 from random import Random
 from typing import Any, Final
 
+from msgspec import msgpack
+
 import outcry.client
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.primitives.codec import Malformed
+from outcry.primitives.codec import UNDECODABLE, Malformed
 from outcry.primitives.text import document
-from tests.lying.messages import DROPPED, PUSH, Reply, Request, answer, refusal
+from tests.lying.messages import DROPPED, GENESIS, PUSH, Reply, Request, answer, refusal
 from tests.lying.proxy import LyingNode
 from tests.lying.schema import Field, Schema
 
 DELAY_S_MAX: Final = 12  # longer than a client waits for one answer
 
-GENESIS: Final = "/v1/genesis"
 STATUS: Final = "/v1/status"
 OUTCOME: Final = "/v1/envelopes/{id}"
 
 # The codes after which signing again is tempting.
 _CURABLE: Final = ("E104", "E104", "E104", "E103", "E020", "E107", "E117", "E118", "E237", "E497")
+_OTHER_MANNERS: Final = ("dropped", "delayed", "replayed", "replayed", "redirected", "refused")
+_RARELY: Final = {GENESIS: 0.1, "/v1/sealing": 0.3, "/v1/envelopes": 0.3}  # lies that end calls
+_ADDRESS: Final = re.compile(r"0x[0-9a-fA-F]{40}\b")
+_AMOUNT_MIN: Final = 1_000  # a smaller number in a record is more likely an index
 _STATES: Final = ("accepted", "sequenced", "executed", "final", "rejected")
 _HEX: Final = re.compile("(0x)?([0-9a-f]{2}){16,}", re.IGNORECASE)
 _NUMBER: Final = re.compile(r"-?\d{1,30}(\.\d+)?")
@@ -72,9 +78,9 @@ class SeededLies:
         self._schema = _schema_of(liar)
         self.told: dict[str, None] = {}
         style = self._random("style")
-        self._route_share = style.choice([0, 0.15, 0.3, 0.6])
-        self._field_share = style.choice([0.05, 0.1, 0.2, 0.4])
-        self._envelope_share = style.choice([0, 0, 0.5, 1] if self._route_share else [0.7, 1])
+        self._route_share = style.choice([0, 0.3, 0.6, 0.6, 1, 1])
+        self._field_share = style.choice([0.1, 0.2, 0.3, 0.5])
+        self._envelope_share = style.choice([0, 0, 0, 0.5, 1] if self._route_share else [0.7, 1])
         self._envelope_lies_left = style.choice([1, 1, 2, 3, 8])
         self._counts = Counter[str]()
         self._first: dict[str, Reply] = {}
@@ -123,9 +129,9 @@ class SeededLies:
             due = self._counts[""] + random.choice([1, 2, 3, 5, 10])
             self._held += [(due, wire) for wire in request.envelopes]
         code = random.choice(_CURABLE if random.random() < 0.7 else _known_codes())
-        word = random.choice(["denied", "denied", "denied", "rejected", "rejected", "other"])
+        word = random.choice([*["denied"] * 3, *["rejected"] * 2, "executed", "other"])
         if word == "other":
-            word = random.choice(["dropped", "not ready", "unknown", "failed", "executed"])
+            word = random.choice(["dropped", "not ready", "unknown", "failed"])
         self._tell(f"envelope {fate}, then {word} ({code})")
         if word == "denied":
             return request.denied(code)
@@ -165,10 +171,9 @@ class SeededLies:
 
     def _about_route(self, request: Request, route: str) -> Reply:
         random, count = self._random("route", route), self._counts[route]
-        # A false genesis ends most calls before they begin.
-        is_chosen = random.random() < self._route_share / (6 if route == GENESIS else 1)
-        first, length = random.choice([1, 1, 1, 2, 3]), random.choice([1, 2, 1_000, 1_000, 1_000])
-        manner = random.choice([*["altered"] * 12, "dropped", "delayed", "replayed", "refused"])
+        is_chosen = random.random() < self._route_share * _RARELY.get(route, 1)
+        first, length = random.choice([*[(1, inf)] * 6, (1, 1), (1, 2), (2, 1), (2, inf), (3, inf)])
+        manner = random.choice([*["altered"] * 20, *_OTHER_MANNERS])
         reply = request.forward()
         earliest = self._first.setdefault(request.target, reply)
         if not is_chosen or not first <= count < first + length:
@@ -176,6 +181,9 @@ class SeededLies:
         if manner == "altered":
             return self._altered(request, route, reply)
         self._tell(f"{route} {manner}")
+        if manner == "redirected":  # the true answer to another question
+            target = _ADDRESS.sub(f"0x{self._thief.hex()}", request.target)
+            return replace(request, target=target).forward() if request.method == "GET" else reply
         if manner == "delayed":
             return replace(reply, delay_s=random.uniform(0, self._delay_s_max))
         if manner == "refused":
@@ -222,22 +230,44 @@ class SeededLies:
         return nothing
 
     def _other_texts(self, name: str, text: str) -> list[str]:
+        if "://" in text:  # no client is sent anywhere else
+            return []
         if _NUMBER.fullmatch(text):
-            return [f"{Decimal(lie(Decimal(text))):f}" for lie in _NUMBER_LIES]
+            digits, places = int(text.replace(".", "")), len(text.partition(".")[2])
+            return [f"{Decimal(f'{lie(digits)}e-{places}'):f}" for lie in _NUMBER_LIES]
         if _HEX.fullmatch(text):
             prefix, digits = ("0x", text[2:]) if text.startswith("0x") else ("", text)
             thief = self._thief.hex()
             if len(digits) == len(thief):
                 return [prefix + thief]
-            # In msgpack, c414 begins an address.
-            redirected = re.sub("c414[0-9a-f]{40}", "c414" + thief, digits)
-            return [prefix + redirected, prefix + digits[:-2] + f"{int(digits[-2:], 16) ^ 1:02x}"]
+            given = bytes.fromhex(digits)
+            flipped = given[:-1] + bytes([given[-1] ^ 1])
+            return [prefix + one.hex() for one in (flipped, *self._repacked(given))]
         if _CODE.fullmatch(text) or name == "code":
             return [*_CURABLE, ""]
         seen = self._words.setdefault(name, list(_STATES) if text in _STATES else [])
         if text not in seen:
             seen.append(text)
         return [word for word in seen if word != text] or [text + "2"]
+
+    def _repacked(self, packed: bytes) -> list[bytes]:
+        """A msgpack record, such as a proof's, with other amounts or with the thief's address."""
+
+        def changed(value: Any, kind: type, change: Callable[[Any], Any]) -> Any:
+            if isinstance(value, list):
+                return [changed(item, kind, change) for item in value]
+            return change(value) if type(value) is kind else value
+
+        changes = [
+            (bytes, lambda data: self._thief if len(data) == len(self._thief) else data),
+            (int, lambda number: number * 3 if _AMOUNT_MIN <= number < 2**60 else number),
+            (int, lambda number: number // 3 if number >= _AMOUNT_MIN else number),
+        ]
+        try:
+            record = msgpack.decode(packed, type=list[Any])
+        except UNDECODABLE:
+            return []
+        return [msgpack.encode(changed(record, *one)) for one in changes]
 
 
 @cache

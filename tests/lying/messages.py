@@ -10,6 +10,7 @@ import msgspec
 from outcry.node.api.refusals import status_of
 from outcry.primitives.faults import RemoteFault
 
+GENESIS: Final = "/v1/genesis"
 STREAM: Final = "/v1/stream"
 PUSH: Final = "PUSH"
 """The method of a `Request` that stands for a message which the node pushes on a stream."""

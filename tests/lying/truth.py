@@ -6,8 +6,10 @@ from dataclasses import dataclass
 from fractions import Fraction
 from typing import Any, Self, TypeVar
 
+import httpx
 import trio
 
+from outcry.client.genesis import find_token
 from outcry.exchange import BlockResult, Exchange
 from outcry.exchange.envelope import Admitted, Authorization, SignedWithdrawal
 from outcry.exchange.types.block import BlockInput
@@ -16,6 +18,11 @@ from outcry.node.risk.holdings import owner_holdings
 from outcry.testing import LocalNode
 
 TURN_S_MAX = 30  # an envelope that the node has taken is executed sooner, even on a busy machine
+
+ON_CHAIN = "USD on the chain"
+"""Stands among the symbols for the dollars in an owner's wallet, if the node has a vault."""
+
+_BALANCE_OF = "0x70a08231"
 
 T = TypeVar("T")
 
@@ -30,7 +37,8 @@ def wait_for_turns(node: LocalNode, names: Iterable[bytes]) -> None:
                 while True:
                     recorded = validator._recorded
                     status = await validator.node.envelope(name)
-                    if status is None or (status.height or 0) in range(1, validator.height + 1):
+                    is_placed = status is None or status.state != "accepted"
+                    if is_placed and validator.height >= validator.node.exchange.height:
                         break
                     await recorded.wait()
 
@@ -47,7 +55,10 @@ class Right:
 
 @dataclass(frozen=True)
 class Standing:
-    """What an owner has in all its accounts, in whole tokens by symbol, and its keys' rights."""
+    """What an owner has in all its accounts, in whole tokens by symbol, and its keys' rights.
+
+    A withdrawal is no longer `held`, even while it waits for its rollup block.
+    """
 
     held: Counter[str]
     free: Counter[str]
@@ -79,15 +90,28 @@ class Truth:
         del self.exchange.apply
 
     def follow(self, owner: bytes) -> None:
-        """Begin to note what is executed for an owner."""
-        self._executed[owner] = {}
+        """Begin to note what is executed for this owner, and no longer for another."""
+        self._executed = {owner: {}}
 
     def executed(self, owner: bytes) -> list[Any]:
-        """Stop following an owner, and return its actions and authorizations that succeeded."""
-        return [one for actions in self._executed.pop(owner).values() for one in actions.values()]
+        """Return the actions and authorizations of the followed owner that have succeeded."""
+        return [one for actions in self._executed[owner].values() for one in actions.values()]
 
     def standing(self, owner: bytes) -> Standing:
-        return self.read(lambda exchange: _standing(exchange, owner))
+        """Return what an owner has, once the exchange has taken all that the vault has for it."""
+        self.node.wait_for_vault()
+        found = self.read(lambda exchange: _standing(exchange, owner))
+        if self.node.evm:
+            found.held[ON_CHAIN] = found.free[ON_CHAIN] = self._dollars_on_chain(owner)
+        return found
+
+    def _dollars_on_chain(self, owner: bytes) -> Fraction:
+        number, token = find_token(self.node.genesis, "USD")
+        contract = self.node.genesis.contracts[number]
+        call = {"to": f"0x{contract.address.hex()}", "data": f"{_BALANCE_OF}{owner.hex():0>64}"}
+        asked = {"jsonrpc": "2.0", "id": 1, "method": "eth_call", "params": [call, "latest"]}
+        reply = httpx.post(self.node.evm, json=asked, verify=False, trust_env=False, timeout=None)
+        return Fraction(int(reply.json()["result"], 16), contract.scale * 10**token.decimals)
 
     def read(self, look: Callable[[Exchange], T]) -> T:
         """Return what `look` finds in the exchange, between two blocks."""
@@ -121,7 +145,7 @@ def _standing(exchange: Exchange, owner: bytes) -> Standing:
     for _, holding in owner_holdings(exchange, owner):
         token = exchange.context.tokens[holding.token]
         amount = Fraction(holding.units, 10**token.decimals)
-        held[token.symbol] += amount
+        held[token.symbol] += 0 if holding.place == "transit" else amount
         free[token.symbol] += amount if holding.place == "balance" else 0
     account = exchange.accounts.get(owner)
     keys = {} if account is None else account.keys

@@ -1,0 +1,114 @@
+"""Plays numbered calls through a lying node, and has each judged.
+
+A call's scenario and its lies depend only on the seed and on its number.
+"""
+
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import ExitStack
+from dataclasses import dataclass, field, replace
+from random import Random
+from typing import Final, Self
+
+from tests.lying.judge import Finding, Intent
+from tests.lying.lies import SeededLies
+from tests.lying.proxy import honest
+from tests.lying.rehearsal import Rehearsal, rehearse
+from tests.lying.scenario import DONE, Ending, Scenario
+from tests.lying.world import User, World, open_world
+
+CALLS_PER_WORLD_MAX: Final = 1_000  # then a new one begins, before its lists and limits fill up
+REPETITIONS_MAX: Final = 2  # of a call that may be given again
+
+
+@dataclass(frozen=True)
+class Result:
+    """One call: whether an envelope was `signed` and sent, and its main action `executed`."""
+
+    number: int
+    scenario: Scenario
+    ending: Ending
+    signed: bool
+    executed: bool
+    lies: list[str] = field(default_factory=list)
+    findings: list[Finding] = field(default_factory=list)
+
+
+def draw(scenarios: Sequence[Scenario], seed: int, number: int) -> Scenario:
+    """Return the scenario of a call."""
+    weights = [one.weight for one in scenarios]
+    return Random(f"{seed} {number}").choices(scenarios, weights)[0]
+
+
+def _is_unfinished(ending: Ending, intent: Intent) -> bool:
+    """Whether giving a call again is still the same intent.
+
+    If no money goes to another owner, programs take one node's word for a rejection. What the user
+    does after that is a second intent, as with an order.
+    """
+    is_rejected = "refused when its turn came" in ending.text
+    return ending.word != DONE and (bool(intent.receivers) or not is_rejected)
+
+
+class Search:
+    """Plays calls in one world at a time, for the duration of a `with` block."""
+
+    def __init__(self) -> None:
+        self._stack = ExitStack()
+        self._world: World | None = None
+        self._calls = 0
+        self._rehearsals: dict[str, Rehearsal] = {}
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._stack.close()
+
+    def run(
+        self, scenarios: Sequence[Scenario], seed: int, numbers: Iterable[int]
+    ) -> Iterator[Result]:
+        """Yield the results of the calls with these numbers, scenario by scenario."""
+        calls = [(draw(scenarios, seed, number), number) for number in numbers]
+        for scenario, number in sorted(calls, key=lambda it: (it[0].needs_vault, it[0].title)):
+            yield self.play(scenario, seed, number)
+
+    def play(self, scenario: Scenario, seed: int | None, number: int = 0) -> Result:
+        """Play one call; without a seed the node tells no lies."""
+        world = self.world_for(scenario)
+        self.rehearse(scenario)
+        user = scenario.prepare(world, has_accepted=number % 2 == 1)
+        lies = SeededLies(world.liar, f"{seed} {number}", world.thief.account)
+        case = world.judge.open(user.wallet.account, self._intent(scenario, user))
+        world.liar.script = honest if seed is None else lies
+        try:
+            ending = scenario.play(user)
+            for _ in range(REPETITIONS_MAX if scenario.may_be_repeated else 0):
+                if _is_unfinished(ending, case.intent):
+                    # A later attempt cannot vouch for an earlier one's failure.
+                    ending = replace(scenario.play(user), is_certain=False)
+        finally:
+            world.liar.script = honest
+        findings = world.judge.close(case, scenario.told(ending))
+        self._calls += 1
+        return Result(
+            number, scenario, ending, bool(case.signed), case.is_done, list(lies.told), findings
+        )
+
+    def rehearse(self, scenario: Scenario) -> None:
+        """Learn what a scenario means in its world, unless it says so or that is known."""
+        if scenario.intent is None and scenario.title not in self._rehearsals:
+            self._rehearsals[scenario.title] = rehearse(scenario, self.world_for(scenario))
+
+    def world_for(self, scenario: Scenario) -> World:
+        """Return the present world, or a new one if that is old or of the wrong kind."""
+        is_right = self._world is not None and bool(self._world.node.evm) == scenario.needs_vault
+        if not is_right or self._calls >= CALLS_PER_WORLD_MAX:
+            self._stack.close()
+            self._world = self._stack.enter_context(open_world(vault=scenario.needs_vault))
+            self._calls, self._rehearsals = 0, {}
+        return self._world
+
+    def _intent(self, scenario: Scenario, user: User) -> Intent:
+        if scenario.intent is None:
+            return self._rehearsals[scenario.title].intent(user)
+        return scenario.intent(user) if callable(scenario.intent) else scenario.intent

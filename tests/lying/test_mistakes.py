@@ -1,0 +1,38 @@
+"""The search finds mistakes that are planted in the SDK."""
+
+import inspect
+
+import pytest
+
+from tests.lying.mistakes import MISTAKES
+from tests.lying.scenarios import SCENARIOS
+from tests.lying.search import Search
+
+CALLS_MAX = 400
+
+
+@pytest.fixture(scope="module")
+def scenarios():
+    return {one.title: one for one in SCENARIOS}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", MISTAKES)
+def test_the_search_finds_a_planted_mistake(scenarios, name):
+    mistake = MISTAKES[name]
+    scenario = scenarios[mistake.scenario]
+    with Search() as search:
+        search.rehearse(scenario)
+        with mistake.planted():
+            results = search.run([scenario], 0, range(CALLS_MAX))
+            found = next(
+                (one for one in results if mistake.check in {it.check for it in one.findings}), None
+            )
+        assert found is not None
+        assert search.play(scenario, 0, found.number).findings == []
+
+
+def test_each_mistake_fits_the_source(scenarios):
+    for mistake in MISTAKES.values():
+        assert mistake.scenario in scenarios
+        assert inspect.getsource(mistake.function).count(mistake.old) == 1

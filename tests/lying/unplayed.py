@@ -1,0 +1,73 @@
+"""The methods of `Trader` and the commands with a wallet that have no scenario, and why.
+
+Commands begin with "outcry", and a name may be a pattern.
+"""
+
+UNPLAYED = {
+    "It only reads, or builds what another call sends.": """
+        accounts, after, all_accounts, all_balances, balances, files, fills, find_order, holdings,
+        is_development, ledger, offers, order_history, order_numbers, order_result, orders,
+        parent_orders, placed_by, plan_withdraw_all, private_trades, timed, waiting_orders,
+        withdrawal_wait, withdrawals, withdrawals_to_others, worst_price,
+        credentials.wait_checked, funds.tickets, governance.changes, leases.__call__,
+        liquidity.plan*, liquidity.positions, liquidity.removal, marketplace.delivery_note,
+        marketplace.download, marketplace.draft, marketplace.order_note, marketplace.plan*,
+        marketplace.quote, marketplace.sales, marketplace.watch, notes.keep_keys, outcomes.account,
+        outcomes.history, outcomes.*opening, perpetuals.check_closing, perpetuals.has_atomic_orders,
+        perpetuals.holder_of*, perpetuals.isolated, perpetuals.margin*, perpetuals.position*,
+        perpetuals.preview, tokens.admission, validators.check_stake,
+        outcry account allowance, outcry * list, outcry account show, outcry credential claims,
+        outcry export, outcry fees subscriptions, outcry file leases, outcry margin history,
+        outcry margin status, outcry offer trades, outcry order history, outcry order show,
+        outcry order waiting, outcry outcome history, outcry outcome orders,
+        outcry outcome positions, outcry portfolio show, outcry risk, outcry shop download,
+        outcry shop export, outcry shop listings, outcry shop purchases, outcry shop reviews,
+        outcry shop status, outcry shop watch, outcry trades, outcry wallet balance,
+        outcry wallet withdrawals
+    """,
+    "It is a step of other scenarios.": """
+        connect, confirm, sign, wait_credited, wait_executed, check_terms, accept_terms,
+        marketplace.upload, outcry terms *
+    """,
+    "It repeats `marketplace.publish`.": "marketplace.import_listings, outcry shop import",
+    "It spends only credit at the node that is asked.": "pricing.get_file, outcry file get",
+    "It signs nothing for the exchange, and stays on this machine.": """
+        outcry wallet new, outcry wallet new-key, outcry wallet import, outcry wallet show,
+        outcry wallet passphrase, outcry wallet export-key, outcry wallet phrase,
+        outcry wallet recover, outcry wallet stealth-key, outcry ceremony join
+    """,
+    "It moves no money and grants no right: chat, files at one node, signing in and opinions.": """
+        access_token, put_file, remove_file, say, signed_in, marketplace.answer,
+        marketplace.open_review, marketplace.review, marketplace.room, moderation.dismiss,
+        moderation.report, outcry chat *, outcry file remove, outcry shop answer,
+        outcry shop discuss, outcry shop dismiss, outcry shop open-review, outcry shop report,
+        outcry shop review, outcry shop talk, outcry wallet sign-in
+    """,
+    "It signs only what the user gave, and needs a state that takes days or a third party.": """
+        listings.close_market, marketplace.cancel_bid, validators.unjail, funds.cancel,
+        outcry market close, outcry shop cancel-bid, outcry validator unjail, outcry fund cancel
+    """,
+    "Its own tests run it through a lying node.": "outcry connector *, outcry page",
+    "It speaks to the chain or to a state's operator, not to a node.": """
+        outcry devnet faucet, outcry exit*, outcry settlement *, outcry state *
+    """,
+    "The search has no world with proving keys, solvers, provers, issuers or other exchanges.": """
+        credentials.show, crosschain.*, funds.allocate, funds.join, funds.release,
+        loans.liquidate_exposed, notes.shield, proven.*, routing.*,
+        outcry bot, outcry credential show, outcry crosschain *, outcry fund *, outcry gas,
+        outcry lend *, outcry loan add, outcry loan borrow, outcry loan liquidate,
+        outcry loan open, outcry loan repay, outcry loan take-out, outcry portfolio rebalance,
+        outcry private *, outcry proven *, outcry quote, outcry solver *, outcry swap *,
+        outcry wallet addresses, outcry wallet rebalance, outcry wallet send, outcry wallet shield
+    """,
+    "The only validator's vote takes effect at once, and changes the world for later calls.": """
+        feeds.vote_*, moderation.delist, outcomes.vote_on_access, outcomes.open, outcry shop delist,
+        outcry vote abstain, outcry vote admission, outcry vote feeds, outcry vote issuer,
+        outcry vote move, outcry vote outcomes, outcry vote pause, outcry vote perpetual,
+        outcry vote pool, outcry vote remove-issuer, outcry vote resume, outcry vote terms,
+        outcry vote token, outcry vote validator, outcry vote void-feeds
+    """,
+    "It needs a second network, or a validator's own files and process.": """
+        outcry move, outcry validator join, outcry validator rotate-keys, outcry validator setup
+    """,
+}
