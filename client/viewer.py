@@ -435,7 +435,7 @@ class Viewer(Listener, AccountOrderQueries, ViewerFeatures):
 
         The stream starts now, or after the trade with the number `after`.
         """
-        from outcry.client.markets.tape import whole_tape
+        from outcry.client.queries.tape import whole_tape
 
         symbol = self.grid(market).symbol
 

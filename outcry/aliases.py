@@ -40,7 +40,7 @@ MOVED: Final = {
     "client.notes.purse": "features.notes.client.shielded_wallet",
     "client.private": "client.private_chat",
     "client.rates": "client.markets.rates",
-    "client.tape": "client.markets.tape",
+    "client.tape": "client.queries.tape",
     "client.words": "client.markets.words",
     "devnet.crash": "devnet.lab.crash",
     "devnet.ordering": "node.audit.ordering",

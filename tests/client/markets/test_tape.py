@@ -8,7 +8,7 @@ import pytest
 import trio
 
 from outcry.client import NodeUnreachable, StreamBroken, TradeView, Viewer
-from outcry.client.markets.tape import READS_MAX, whole_tape
+from outcry.client.queries.tape import READS_MAX, whole_tape
 from outcry.client.stream import Update
 from outcry.node.api.channels.trades import SNAPSHOT_TRADES
 from outcry.node.api.server import serve_api
@@ -72,7 +72,7 @@ async def test_trades_made_while_a_client_was_away_are_not_missed(
     exchange: Exchange, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """They are more than a snapshot shows, and more than one answer of the history holds."""
-    monkeypatch.setattr("outcry.client.markets.tape.PAGE_TRADES_MAX", 50)
+    monkeypatch.setattr("outcry.client.queries.tape.PAGE_TRADES_MAX", 50)
     assert 4 * TRADES_PER_BLOCK > SNAPSHOT_TRADES + 50
     await exchange.trade()
     async with Viewer.connect(exchange.url) as viewer, viewer.tape(MARKET, after=0) as trades:
