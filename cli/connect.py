@@ -277,9 +277,9 @@ async def open_trader(
         ask_network=_network_question(),
         on_busy=_print_busy,
         on_unsafe=_print_unsafe,
+        confirm_limit=confirm_limit,
         approve_terms=ask_about_terms if sys.stdin.isatty() else None,
     ) as trader:
-        trader._limits.confirm = confirm_limit
         note_payments(trader)
         await warn_by_node(trader)
         if _VAULT_ENDPOINTS:

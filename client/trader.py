@@ -35,7 +35,7 @@ from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission, Subm
 from outcry.client.envelopes.versions import VersionWatch
 from outcry.client.evm.chain import Chain
 from outcry.client.evm.network_pin import Naming, NetworkPin
-from outcry.client.faults import AmountOffGrid, NoChain, NotExecuted, RefusedByNode
+from outcry.client.faults import AmountOffGrid, LimitNeeded, NoChain, NotExecuted, RefusedByNode
 from outcry.client.files import Progress, no_progress
 from outcry.client.genesis import verified_genesis
 from outcry.client.ledger.reading import LedgerRequest, OwnerLedger, open_ledger
@@ -48,7 +48,7 @@ from outcry.client.orders.offers import Offers
 from outcry.client.orders.payments import Unconfirmed
 from outcry.client.orders.renewal import Renewal
 from outcry.client.orders.switch import keep_alive
-from outcry.client.prices.limits import Limits
+from outcry.client.prices.limits import Limits, refuse_limit
 from outcry.client.talk import AllSaid, room_name, sign_talk
 from outcry.client.terms.accepting import AcceptingTerms
 from outcry.client.terms.guard import TermsApproval, TermsGuard
@@ -143,6 +143,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
         on_busy: Callable[[RefusedByNode], None] = lambda _: None,
         on_unsafe: Callable[[str], None] | None = None,
         approve_terms: TermsApproval | None = None,
+        confirm_limit: Callable[[LimitNeeded], None] = refuse_limit,
         join: bool = False,
         join_s: float = JOIN_S,
     ) -> AsyncIterator[Self]:
@@ -167,6 +168,8 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
         Nothing is signed with the terms of a later market or token until they are confirmed. If
         neither the wallet, nor the chain, nor two of your nodes do that, `approve_terms` is given
         the `TermSheet`. Unless it returns true, `TermsUnconfirmed` is raised; see `accept_terms`.
+        If no signed price can limit a market order, `confirm_limit` is given the `LimitNeeded`. If
+        it returns instead of raising, the order is signed with the limit that the error names.
 
         If `join` is true, orders and cancellations made while an envelope is in flight are batched
         into the next envelope. That envelope is sent `join_s` seconds after the previous one, or
@@ -190,7 +193,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
                     )
                 trader = cls(nodes, genesis, wallet, chain, sealed=sealed)
                 trader._pin.endpoints = endpoints or evm_if_needed
-                trader._terms.approve = approve_terms
+                trader._terms.approve, trader._limits.confirm = approve_terms, confirm_limit
                 await trader._pin.check(nodes, Naming(network, vault, ask_network))
                 await trader.learn_markets(status)
                 stack.enter_context(trader._unconfirmed.closing())
@@ -486,7 +489,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
 
     async def _prepared(self, actions: Sequence[Action]) -> Sequence[Action]:
         await self._terms.check(actions)  # before a limit is shown in them, or calls are joined
-        return await self._limits.limited(actions)
+        return await self._limits.limited(actions, self.address)
 
     async def _send_envelope(
         self, actions: Sequence[Action], lifetime_blocks: int, refused: bytes = b""

@@ -1,6 +1,6 @@
 """Gives every market order and conversion a limit that no node has chosen.
 
-    actions = await limits.limited(actions)      # before they are signed
+    actions = await limits.limited(actions, account)      # before they are signed
     rate = await limits.trusted_rate(give, get)
 
 A limit is the trader's own, or lies `ROOM_PPM` from a trusted price. That is a mark which the
@@ -16,9 +16,10 @@ from __future__ import annotations
 from collections import OrderedDict
 from collections.abc import Awaitable, Callable, Sequence
 from fractions import Fraction
-from math import ceil, floor
+from math import ceil, floor, inf
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+import trio
 from msgspec.structs import replace
 
 from outcry.client.faults import LimitNeeded, OrderRejected, UnknownSymbol
@@ -43,10 +44,12 @@ from outcry.exchange.types.genesis import PPM
 if TYPE_CHECKING:
     from outcry.client.amounts import Grid
     from outcry.client.viewer import Viewer
+    from outcry.client.views import AccountView
 
 ROOM_PPM: Final = 50_000  # from a trusted price to the limit of a market order or a conversion
 STOP_ROOM_PPM: Final = 100_000  # from a stop's trigger to its limit; a wider gap leaves it unfilled
 PRICED_BLOCKS_MAX: Final = 3_000  # after the state that gave a limit; later: refused with E103
+BALANCE_AGE_S_MAX: Final = 2.0  # an older balance is read again before a market purchase
 PRICED_ITEMS_MAX: Final = 8_192  # actions whose price is remembered; older ones have been signed
 
 _AT_ONCE: Final = (Lifetime.IOC, Lifetime.FOK)  # other orders without a price trade in no book
@@ -80,7 +83,8 @@ def worst_rate(trusted: Trusted, slippage_ppm: int) -> Fraction:
     return trusted.price * Fraction(PPM - max(ROOM_PPM, slippage_ppm), PPM)
 
 
-def _refuse(needed: LimitNeeded) -> None:
+def refuse_limit(needed: LimitNeeded) -> None:
+    """Accept no limit that rests on a node's figures."""
     raise needed
 
 
@@ -101,8 +105,9 @@ class Limits:
         self._viewer, self._known = viewer, viewer._known
         self.signed = SignedPrices(viewer, height)
         self.is_development = is_development
-        self.confirm: Callable[[LimitNeeded], None] = _refuse
+        self.confirm: Callable[[LimitNeeded], None] = refuse_limit
         self._priced: OrderedDict[int, _Priced] = OrderedDict()  # by the identity of the action
+        self._accounts: dict[bytes, tuple[float, AccountView]] = {}  # buyers, and when read
 
     # Trusted prices
 
@@ -184,15 +189,16 @@ class Limits:
 
     # Orders
 
-    async def limited(self, actions: Sequence[Action]) -> Sequence[Action]:
-        """The same actions, with a limit for each market order in them.
+    async def limited(self, actions: Sequence[Action], account: bytes) -> Sequence[Action]:
+        """The same actions of an account, with a limit for each market order in them.
 
         Errors: `OrderRejected` (E245), and those of `worst_price`.
         """
         if not any(map(_lacks_limit, actions)):
             return actions
         check_actions(list(actions))
-        return [await self._limited(one) if _lacks_limit(one) else one for one in actions]
+        payer = account if len(actions) == 1 else None  # else another action may free the money
+        return [await self._limited(one, payer) if _lacks_limit(one) else one for one in actions]
 
     async def limited_for_vault(self, actions: Sequence[Action]) -> Sequence[Action]:
         """`limited` for a request through the vault, which never expires and is resumed by its
@@ -215,7 +221,7 @@ class Limits:
         except KeyError:
             raise UnknownSymbol("market", f"number {number}", self._known.symbols()) from None
 
-    async def _limited(self, action: Action) -> Action:
+    async def _limited(self, action: Action, payer: bytes | None) -> Action:
         action = self._with_stops(action)
         if (order := _market_order(action)) is None:
             return action
@@ -226,9 +232,37 @@ class Limits:
         if trusted is not None and trusted.price:
             _check_exits(action, grid, trusted.price)
         order = replace(order, price=await self._limit(grid, order.side, trusted))
+        if payer is not None and self._may_lack_money(payer, order):
+            order = replace(
+                order, price=await self.affordable(payer, grid, order.size, order.price)
+            )
         action = _with_order(action, order)
         self.note(action, trusted and trusted.height, order)
         return action
+
+    def _may_lack_money(self, payer: bytes, order: Place) -> bool:
+        """Whether this is a spot purchase whose limit no recently read balance covers."""
+        market = self._known[order.market]
+        if market.is_perpetual or order.side is not Side.BUY:
+            return False
+        read_s, seen = self._accounts.get(payer, (-inf, None))
+        if seen is None or trio.current_time() - read_s > BALANCE_AGE_S_MAX:
+            return True
+        return seen.free(market.quote) < order.price * order.size * market.tick_units
+
+    async def affordable(self, payer: bytes, grid: Grid, lots: int, limit: int) -> int:
+        """Lower a purchase's limit to what the free balance covers, if that reaches the best ask.
+
+        The exchange wants the money for all of it at the limit, but traders expect to spend all. A
+        node's false figures can only lower the limit.
+        """
+        market = self._known[grid.market]
+        seen = await self._viewer.account(payer)
+        self._accounts[payer] = trio.current_time(), seen
+        if (covered := seen.free(market.quote) // (lots * market.tick_units)) >= limit:
+            return limit
+        asks = (await self._viewer.book(grid.symbol, depth=1)).asks
+        return covered if asks and 0 < asks[0][0] <= covered else limit
 
     def _with_stops(self, action: Any) -> Any:
         """An action whose stops have a limit near their trigger, unless a band limits them."""

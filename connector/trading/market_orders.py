@@ -68,22 +68,16 @@ class MarketOrders:
         return replace(order, price=price, size=min(lots, SIZE_LOTS_MAX))
 
     async def _affordable(self, symbol: Symbol, order: Order) -> Order:
-        """Lower a purchase's limit to what the free balance covers, if that reaches the best ask.
-
-        The exchange wants the money for all of it at the limit, but bots expect to spend all.
-        """
-        trader, limit = self._trader, await self._limit(symbol, order)
-
-        def covered(balances: Iterable[BalanceView]) -> int:
-            quote = symbol.grid.quote.symbol
-            free = (one.free for one in balances if trader.known_tokens[one.token].symbol == quote)
-            return sum(free) // (order.size * symbol.tick_units)
-
-        if covered(self._balances()) >= limit:
+        """Lower a purchase's limit as the SDK does, but by the streamed balance, which is newer."""
+        trader, limit, grid = self._trader, await self._limit(symbol, order), symbol.grid
+        tokens = trader.known_tokens
+        free = sum(
+            one.free for one in self._balances() if tokens[one.token].symbol == grid.quote.symbol
+        )
+        if free >= limit * order.size * symbol.tick_units:
             return order
-        price = covered(await trader.all_balances())
-        asks = (await trader.book(symbol.market, depth=1)).asks
-        return replace(order, price=price) if asks and 0 < asks[0][0] <= price < limit else order
+        price = await trader._limits.affordable(trader.address, grid, order.size, limit)
+        return order if price == limit else replace(order, price=price)
 
     async def _limit(self, symbol: Symbol, order: Order) -> int:
         if order.price:

@@ -140,6 +140,7 @@ class OutcryExecutor:
         Errors: `OutcomeUnknown`, and the part is given up, if the account has less than before.
         """
         proofs, address = self._trader._proofs, self._trader.address
+        await proofs.state()  # a new one, and no later proof is older
         owner = await proofs.owner_of(address)
         if owner.height <= signed.last_valid and not owner.has_used(self._signer[2], signed.nonce):
             return False

@@ -186,3 +186,11 @@ def test_a_spot_order_through_the_vault_needs_its_own_price(scene):
     scene.offer("buy", "1", "1")
     with pytest.raises(LimitNeeded, match="no deadline"):
         scene.trader.through_vault().sell(MARKET, "1")
+
+
+def test_a_purchase_for_all_free_money_gets_the_limit_that_it_can_pay(scene):
+    scene.trader.confirm(scene.trader.transfer("USD", 102, 1))
+    buyer = scene.trader.subaccount(1)
+    scene.offer("sell", "100", "1.01")
+    buyer.confirm(sent := buyer.buy(MARKET, "100"))
+    assert limit_of(buyer, sent) == "1.02"

@@ -19,6 +19,7 @@ def constant(path: str, name: str) -> int:
 
 SWAPS = "protocol/src/crosschain/"
 FIGURES = [
+    f"trades at most {constant('src/orders/costs.ts', 'STOP_ROOM_PERCENT')}% beyond that trigger",
     f"{constant('src/staking/ValidatorList.tsx', 'PAGE_ROWS')} at a time",
     f"changes every {constant('src/app/parameters.ts', 'STATUS_MS') // 1_000} seconds",
     f"its fee is at most {constant('src/proven/terms.ts', 'FEE_PPM_MAX') // 10_000}%",
