@@ -91,6 +91,7 @@ async def list_orders(call: Call[OrdersQuery, Nothing]) -> Orders:
     query, node = call.parameters, call.node
     address = unhexed(query.address)
     market = None if query.market is None else market_id(node.exchange, query.market)
+    await call.services.wait_recorded(node.exchange.height)
     if query.merged == "true":
         read = node.index.live_orders if query.status == "open" else node.index.merged_orders
         found = await call.read_page(read, address, market)
