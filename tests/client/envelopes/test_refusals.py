@@ -2,6 +2,7 @@
 
 import pytest
 import trio
+from msgspec.structs import replace
 
 from outcry import client
 from outcry.client.orders import outcomes
@@ -31,7 +32,8 @@ async def test_an_order_beyond_the_funds_says_what_is_missing(
     node = await serve_node()
     node.outcome = {"state": "executed", "code": "", "rejections": [(0, "E105")]}
     async with client.Trader.connect(node.url, wallet) as trader:
-        sent = await getattr(trader, side)("BTC-USD", "0.1", price)
+        order = trader.order("BTC-USD", side, "0.1", price)
+        sent = await trader.batch([replace(order, lifetime=client.Lifetime.GTC)])  # gets no limit
         assert (await trader.wait_executed(sent.id)).state == "executed", "as old programs know it"
         with pytest.raises(client.OrderRejected, match=told) as caught:
             await trader.confirm(sent)
