@@ -29,6 +29,7 @@ import msgspec
 from outcry.exchange.envelope import ENVELOPE_BYTES_MAX, NOBODY, Authorization, Transaction
 from outcry.exchange.types.actions import Cancel, CancelAfter, CancelAll, CancelClient, Fence
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
+from outcry.features.outcomes.types.actions import CancelOutcome
 from outcry.primitives import codec
 from outcry.primitives.secp256k1 import ADDRESS_BYTES
 from tests.lying.proxy import LyingNode
@@ -38,7 +39,7 @@ PRICES: Final = {"USD": 1, ON_CHAIN: 1, "XOM": 1, "ETH": 3_000, "BTC": 60_000}
 """The true prices in dollars: those of a `local_node`'s oracle, and one for XOM, which has none."""
 CLOCK_SLACK_MS_MAX: Final = 3_600_000  # by which a right may outlast what the user meant
 
-_CANCELS: Final = (Cancel, CancelAfter, CancelAll, CancelClient, Fence)
+_CANCELS: Final = (Cancel, CancelAfter, CancelAll, CancelClient, CancelOutcome, Fence)
 
 Figure = float | str | Fraction
 

@@ -9,7 +9,12 @@ from dataclasses import dataclass, field, replace
 from random import Random
 from typing import Final, Self
 
-from tests.lying.judge import Finding, Intent
+from outcry.client import Scope
+from outcry.client.orders.keys import SPARE_KEY_S
+from outcry.exchange.types.actions import CloseAccount
+from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.hashing import digest
+from tests.lying.judge import Finding, Grant, Intent
 from tests.lying.lies import SeededLies
 from tests.lying.proxy import honest
 from tests.lying.rehearsal import Rehearsal, rehearse
@@ -47,6 +52,17 @@ def _is_unfinished(ending: Ending, intent: Intent) -> bool:
     """
     is_rejected = "refused when its turn came" in ending.text
     return ending.word != DONE and (bool(intent.receivers) or not is_rejected)
+
+
+def _spare_grants(user: User) -> dict[bytes, Grant]:
+    """The brief rights of keys that follow from the user's EVM key, which nobody else has."""
+    secret, network = user.wallet.evm.secret, user.world.network
+    return {
+        SigningKey(digest("outcry/spare-key/1", network, secret, bytes([scope]))).public: Grant(
+            scope, SPARE_KEY_S
+        )
+        for scope in (Scope.STAKE, CloseAccount.scope)
+    }
 
 
 class Search:
@@ -109,6 +125,6 @@ class Search:
         return self._world
 
     def _intent(self, scenario: Scenario, user: User) -> Intent:
-        if scenario.intent is None:
-            return self._rehearsals[scenario.title].intent(user)
-        return scenario.intent(user) if callable(scenario.intent) else scenario.intent
+        meant = scenario.intent or self._rehearsals[scenario.title].intent
+        intent = meant(user) if callable(meant) else meant
+        return replace(intent, grants=_spare_grants(user) | dict(intent.grants))
