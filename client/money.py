@@ -181,10 +181,12 @@ class Money(Withdrawing):
         node has a record of it.
         """
         status = await self._status_for_signing(action)
-        is_begun = self.wallet.withdrawals.has(self._purpose(action))  # whatever a node says now
-        if another or not is_begun:
+        # The key that began it goes on, whatever a node says of the protocol now.
+        by_owner = self.wallet.withdrawals.has(self._purpose(action))
+        by_trading_key = self._has_begun([action])
+        if another or not (by_owner or by_trading_key):
             await self._check_payable(action, status)
-        if status is None or not (is_begun or _has_signed_withdrawals(status)):
+        if status is None or by_trading_key or not (by_owner or _has_signed_withdrawals(status)):
             sending = self.once([action], another=another)
         else:
             sending = self._withdrawing_signed(action, status, another=another)

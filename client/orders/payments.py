@@ -147,7 +147,7 @@ class Payments(Outcomes):
             return await self.batch(actions)
         check_actions(list(actions))
         another |= self._command is not None and self._command[1]
-        wanted = self._wanted(purpose or codec.encode(list(actions)).hex())
+        wanted = self._wanted(purpose or _purpose_of(actions))
         actions = await self._prepared(actions)
 
         async def send(*_: object) -> Submission:
@@ -157,6 +157,10 @@ class Payments(Outcomes):
         if self._joiner is None:
             return await send()
         return await self._joiner.submit(self.address, actions, LIFETIME_BLOCKS, send, alone=True)
+
+    def _has_begun(self, actions: Sequence[Action]) -> bool:
+        """Whether an earlier call with these actions has left its note."""
+        return self.wallet.withdrawals.has(self._wanted(_purpose_of(actions)))
 
     def _wanted(self, purpose: str) -> str:
         """What tells the notes of one payment from all others."""
@@ -332,3 +336,7 @@ class Payments(Outcomes):
             after = await self._proofs.existing(before.address)
             return (after.free, after.reserved) == (before.free, before.reserved)
         return False
+
+
+def _purpose_of(actions: Sequence[Action]) -> str:
+    return codec.encode(list(actions)).hex()

@@ -248,3 +248,25 @@ def test_a_false_height_does_not_let_a_node_keep_an_envelope_for_later(scene):
     scene.liar.script = script
     most = scene.liar.node.height + HEIGHT_AHEAD_BLOCKS_MAX + 2 * LIFETIME_BLOCKS
     assert scene.pay().last_valid < most
+
+
+def test_a_false_protocol_version_does_not_make_a_repetition_withdraw_again(scene):
+    def posing_as_old(request):
+        if request.path == "/v1/status":
+            return answer(request.forward().json() | {"protocol": None})
+        return denying("E103", forwards=True)(request)
+
+    def withdraw():
+        with (
+            scene.program() as trader,
+            trader.withdrawing(trader.withdrawal("USD", 100)) as sent,
+        ):
+            trader.confirm(sent)
+
+    scene.liar.script = posing_as_old
+    with pytest.raises(ClientFault):
+        withdraw()
+    scene.liar.script = honest
+    withdraw()
+    balances = scene.liar.truth(f"/v1/accounts/{scene.payer.address}")["balances"]
+    assert balances[DOLLAR]["free"] == 900 * USD
