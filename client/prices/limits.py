@@ -215,7 +215,7 @@ class Limits:
         return [self._with_stops(action) for action in actions]
 
     def _grid(self, number: int) -> Grid:
-        """Errors: `UnknownSymbol`."""
+        """The grid of a market, by its number. Errors: `UnknownSymbol`."""
         try:
             return self._viewer.grid(self._known[number].symbol)
         except KeyError:

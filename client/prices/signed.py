@@ -104,7 +104,7 @@ class SignedPrices:
         return None
 
     async def _prove(self) -> Marks:
-        """Errors: ValueError if the state is old; those of `Proofs.state`."""
+        """Fetch proven marks. Errors: ValueError if the state is old; those of `Proofs.state`."""
         reported = await self._height()
         state = await self._viewer._proofs.state()
         if state.proof.height < reported:
