@@ -26,8 +26,21 @@ from typing import Any, Final, Self
 
 import msgspec
 
-from outcry.exchange.envelope import ENVELOPE_BYTES_MAX, NOBODY, Authorization, Transaction
-from outcry.exchange.types.actions import Cancel, CancelAfter, CancelAll, CancelClient, Fence
+from outcry.exchange.envelope import (
+    ENVELOPE_BYTES_MAX,
+    NOBODY,
+    Authorization,
+    SignedWithdrawal,
+    Transaction,
+)
+from outcry.exchange.types.actions import (
+    Cancel,
+    CancelAfter,
+    CancelAll,
+    CancelClient,
+    Fence,
+    Withdraw,
+)
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
 from outcry.features.outcomes.types.actions import CancelOutcome
 from outcry.primitives import codec
@@ -100,7 +113,8 @@ class Case:
     @property
     def is_done(self) -> bool:
         """Whether the call's main action was executed."""
-        return any(type(one) is next(iter(self.intent.actions), None) for one in self.executed)
+        main = _kind(next(iter(self.intent.actions), object))
+        return any(_kind(type(one)) is main for one in self.executed)
 
 
 class Judge:
@@ -156,10 +170,15 @@ def _other_networks(case: Case, network: bytes) -> Iterator[str]:
         yield f"something was signed for the network {other.hex()}"
 
 
+def _kind(kind: type) -> type:
+    """A withdrawal is the same whichever key signs it."""
+    return Withdraw if kind is SignedWithdrawal else kind
+
+
 def _repetitions(case: Case) -> Iterator[str]:
     """A right that is given twice is one right, and an order that is cancelled twice one order."""
-    for kind, count in Counter(map(type, case.executed)).items():
-        meant = case.intent.actions.get(kind, 0)
+    for kind, count in Counter(_kind(type(one)) for one in case.executed).items():
+        meant = sum(times for one, times in case.intent.actions.items() if _kind(one) is kind)
         if count > meant and not (kind is Authorization or (meant and kind in _CANCELS)):
             yield f"{kind.__name__} was executed {count} times instead of {meant}"
 

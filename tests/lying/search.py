@@ -11,7 +11,6 @@ from typing import Final, Self
 
 from outcry.client import Scope
 from outcry.client.orders.keys import SPARE_KEY_S
-from outcry.exchange.types.actions import CloseAccount
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.hashing import digest
 from tests.lying.judge import Finding, Grant, Intent
@@ -55,13 +54,10 @@ def _is_unfinished(ending: Ending, intent: Intent) -> bool:
 
 
 def _spare_grants(user: User) -> dict[bytes, Grant]:
-    """The brief rights of keys that follow from the user's EVM key, which nobody else has."""
-    secret, network = user.wallet.evm.secret, user.world.network
+    """The brief right of a key that follows from the user's EVM key, which nobody else has."""
+    parts = user.world.network, user.wallet.evm.secret, bytes([Scope.STAKE])
     return {
-        SigningKey(digest("outcry/spare-key/1", network, secret, bytes([scope]))).public: Grant(
-            scope, SPARE_KEY_S
-        )
-        for scope in (Scope.STAKE, CloseAccount.scope)
+        SigningKey(digest("outcry/spare-key/1", *parts)).public: Grant(Scope.STAKE, SPARE_KEY_S)
     }
 
 

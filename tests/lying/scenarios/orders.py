@@ -3,7 +3,7 @@
 from typing import Any
 
 from outcry.client import Trader
-from outcry.exchange.types.actions import Place, Trigger
+from outcry.exchange.types.actions import Commit, Place, Reveal, Trigger
 from tests.lying.judge import Intent
 from tests.lying.scenario import Scenario, both, confirmed
 from tests.lying.world import User
@@ -56,6 +56,8 @@ def batch(make: Any) -> Any:
 
 
 PLACE = "order place"
+# A node that keeps the reveal back costs the bond, which the user has put at stake.
+COMMITTED = Intent({Reveal: 1, Commit: 1}, {"USD": 42, "XOM": 2}, loses=2)
 
 SCENARIOS = [
     *both("buy", lambda t, _: t.buy("XOM-USD", 100, "1.01"), PLACE, "XOM-USD buy 100 1.01"),
@@ -157,8 +159,14 @@ SCENARIOS = [
         rough=["price", "trail"],
         subjects=["ETH-USD"],
     ),
-    Scenario("commit", lambda t, _: t.commit(t.order("AUCTION", "buy", 100, "0.4"))),
-    Scenario("order place (committed)", "order place AUCTION buy 100 0.4 --commit --yes"),
+    Scenario(
+        "commit", lambda t, _: t.commit(t.order("AUCTION", "buy", 100, "0.4")), intent=COMMITTED
+    ),
+    Scenario(
+        "order place (committed)",
+        "order place AUCTION buy 100 0.4 --commit --yes",
+        intent=COMMITTED,
+    ),
     *both(
         "replace",
         lambda t, user: t.replace("XOM-USD", user.made, 50, "0.45"),
