@@ -4,7 +4,7 @@ from typing import Any
 
 from outcry.client import Trader
 from outcry.exchange.types.actions import Place, Reduce
-from outcry.features.amm.types.actions import AddLiquidity, Convert, ConvertAndPay
+from outcry.features.amm.types.actions import AddLiquidity, Convert, ConvertAndPay, FundReward
 from outcry.features.outcomes.types.actions import PlaceOutcome
 from tests.lying.judge import Intent
 from tests.lying.scenario import Scenario, both, confirmed
@@ -213,6 +213,7 @@ LIQUIDITY = [
         lambda t, _: t.liquidity.fund_reward("ETH-USD", "USD", 500, 30),
         "liquidity reward",
         "ETH-USD 500 USD --days 30",
+        intent=Intent({FundReward: 1}, {"USD": 500}, loses=500),
         **POOL,
     ),
     *both(
