@@ -180,13 +180,17 @@ class OutcomeUnknown(ClientFault, code="E446"):
 class PaymentInDoubt(OutcomeUnknown, code="E584"):
     """The same payment was begun earlier and may have been made, but no node shows it."""
 
+    advice = (
+        "repeat this through another node, or check your balance, and if the payment is missing "
+        "add --another, or another=True in a program"
+    )
+
     def __init__(self, envelope: bytes, begun_ms: int) -> None:
         super().__init__(envelope, "its nonce cannot be used any more")
         self.begun_ms = begun_ms
         self.args = (
             f"the same payment was sent earlier, as envelope 0x{envelope.hex()}, and no node shows "
-            "whether it was made; repeat this through another node, or check your balance, and if "
-            "the payment is missing add --another, or another=True in a program",
+            "whether it was made",
         )
 
 

@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 
 from outcry import RefusedByNode, UnknownSymbol
+from outcry.client.pinning.network import note_development
 from tests.node.api.api_served import living
 from tests.node.api.api_world import FUNDS, World
 from tests.node.api.api_world import Trader as Owner
@@ -60,6 +61,7 @@ def bots(example: ModuleType, tmp_path_factory: pytest.TempPathFactory) -> Itera
             running.call(fund, running.world, owner)
             bot = example.Outcry({"nodes": running.url, "privateKey": owner.owner.secret.hex()})
             opened.callback(bot.close)
+            note_development(bot.trader.wallet, bot.trader.network)  # no price is signed here
             bot.trader.wait_executed(bot.trader.authorize().id)
             made.append(bot)
         yield made

@@ -76,7 +76,7 @@ class Direct(Trader):
         return SimpleNamespace(id=b"", actions=len(actions))
 
     async def wait_executed(self, *_: object, **__: object) -> Any:
-        return SimpleNamespace(rejections=list(enumerate(codes(self.result))))
+        return SimpleNamespace(rejections=list(enumerate(codes(self.result))), unfilled=[])
 
 
 class Waiting(Direct):
