@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from outcry import RefusedByNode, UnknownSymbol
-from outcry.client.pinning.network import note_development
+from outcry.client.pinning.records import note_development
 from tests.node.api.api_served import living
 from tests.node.api.api_world import FUNDS, World
 from tests.node.api.api_world import Trader as Owner
