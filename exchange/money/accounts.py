@@ -82,9 +82,14 @@ class TradingKey:
 
         `needed` is empty for a sealed envelope, whose actions are not known yet.
         """
-        if not self.scope or not (needed or self.scope & _ACTING):
+        if not self.scope:
             raise KeyNotAuthorized(
-                "the key was revoked, or may only chat; authorize one with outcry wallet authorize"
+                "the key was revoked; make another with outcry wallet new-key, and then run outcry "
+                "wallet authorize, or ask the owner for a new API key"
+            )
+        if not (needed or self.scope & _ACTING):
+            raise KeyNotAuthorized(
+                "the key may only chat; have the owner authorize it with outcry wallet authorize"
             )
         if needed & ~self.scope:
             if self.broker != NOBODY and needed & _NO_BROKER:

@@ -180,7 +180,8 @@ def test_a_revoked_key_is_dead_and_cannot_be_replayed_when_it_comes_back(world):
 @pytest.mark.parametrize(
     ("scope", "broker", "needed", "told"),
     [
-        (Scope(0), NOBODY, Scope.TRADE, "the key was revoked"),
+        (Scope(0), NOBODY, Scope.TRADE, "the key was revoked; .* wallet new-key, and then "),
+        (Scope.CHAT, NOBODY, Scope(0), "the key may only chat; .* outcry wallet authorize$"),
         (Scope.CHAT, NOBODY, Scope.TRADE, "has scope chat, .* needs trade; .* --scope trade,chat$"),
         (Scope.TRADE, b"b" * 20, Scope.WITHDRAW, "only trade and chat, this needs withdraw; "),
     ],
