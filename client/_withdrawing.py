@@ -66,7 +66,7 @@ class Withdrawing(Owner):
         except BaseException:
             notes.release(note)
             raise
-        async with self._ending(NotedPayment(note, self._is_to_other(action)), sent.id):
+        async with self._ending(NotedPayment(note, self._is_at_stake(action)), sent.id):
             yield sent
 
     async def _resume_withdrawal(

@@ -30,15 +30,15 @@ from outcry.client.pending import PendingTransaction
 from outcry.client.views import EnvelopeView
 from outcry.client.wallet import Wallet
 from outcry.exchange.admission import check_actions
-from outcry.exchange.envelope import Scope, envelope_id
-from outcry.exchange.types.actions import Action, Pay, Withdraw
+from outcry.exchange.envelope import envelope_id
+from outcry.exchange.types.actions import Action, Pay, Transfer, Withdraw
 from outcry.exchange.types.faults import UnknownAccount, UnknownRecipient
 from outcry.primitives import codec
 
 SENDING_ITEMS_MAX: Final = 64  # payments under way at a time; further calls wait
 UNCONFIRMED_ITEMS_MAX: Final = 256  # accepted and not waited for; the oldest then loses its note
 SETTLING_S_MAX: Final = 5.0  # an uncovered payment waits so long for the envelope before it
-WITNESSES_MIN: Final = 2  # nodes that have to show that a payment to somebody else was rejected
+WITNESSES_MIN: Final = 2  # nodes that have to show a rejection, if money is at stake
 
 _SAFE_TO_REPEAT: Final = "it is safe to repeat this payment: it is made at most once"
 _ONE_WITNESS: Final = (
@@ -49,13 +49,13 @@ _ONE_WITNESS: Final = (
 
 @dataclass(frozen=True)
 class NotedPayment:
-    """A payment's `record` in the wallet, and whether its money goes to somebody else.
+    """A payment's `record` in the wallet, and whether a second one could cost money.
 
     `before` is the payer's account just before, if nothing could tell whether it would be rejected.
     """
 
     record: PendingTransaction
-    is_to_other: bool
+    is_at_stake: bool
     before: ProvenAccount | None = None
 
 
@@ -184,10 +184,10 @@ class Payments(Outcomes):
                 notes.add(record, wire)
 
         intent.on_signed = note
-        is_to_other, before = any(map(self._is_to_other, actions)), None
+        is_at_stake, before = any(map(self._is_at_stake, actions)), None
         try:
             if left is None:
-                if is_to_other and not await self._is_covered(actions):
+                if is_at_stake and not await self._is_covered(actions):
                     before = await self._proofs.account(self.address)
                 sent = await self._renewing(lambda: submitter.submit(intent))
             else:
@@ -199,9 +199,9 @@ class Payments(Outcomes):
                     error.add_note(_SAFE_TO_REPEAT)
             raise
         assert record is not None, "it was signed"
-        if is_to_other and (nonce := intent.nonce) is not None:
+        if is_at_stake and (nonce := intent.nonce) is not None:
             intent.is_shown_by = lambda account: account.has_used(submitter.public, nonce)
-        self._unconfirmed.add(intent, NotedPayment(record, is_to_other, before))
+        self._unconfirmed.add(intent, NotedPayment(record, is_at_stake, before))
         return sent
 
     async def _resume(self, intent: Intent, record: PendingTransaction) -> Submission:
@@ -221,10 +221,11 @@ class Payments(Outcomes):
             raise PaymentInDoubt(envelope_id(record.signed[0], self.network), record.since_ms)
         return replace(sent, begun_ms=record.since_ms)
 
-    def _is_to_other(self, action: Action) -> bool:
+    def _is_at_stake(self, action: Action) -> bool:
+        """Whether a second execution could cost more than moving the money back."""
         if isinstance(action, Withdraw):
             return action.recipient != self.wallet.account
-        return Scope.WITHDRAW in action.scope
+        return not isinstance(action, Transfer)
 
     async def _is_covered(self, actions: Sequence[Action]) -> bool:
         """Whether this is a plain payment to somebody else, for which the node shows the money.
@@ -233,7 +234,7 @@ class Payments(Outcomes):
         was signed, and so the payer can simply deposit and try again.
         """
         action, *others = actions
-        if others or not isinstance(action, Pay | Withdraw) or not self._is_to_other(action):
+        if others or not isinstance(action, Pay | Withdraw) or not self._is_at_stake(action):
             return False
         if await self._obstacle(action) is None:
             return True
@@ -310,7 +311,7 @@ class Payments(Outcomes):
         except OrderRejected as fault:  # perhaps of another envelope
             if await self._is_rejected(payment, self._submitter.lately.newest(identity)):
                 notes.end(payment.record)
-            elif payment.is_to_other:
+            elif payment.is_at_stake:
                 fault.add_note(_ONE_WITNESS)
             raise
         finally:
@@ -320,13 +321,13 @@ class Payments(Outcomes):
         """Whether a payment was rejected, as two nodes or two proofs show.
 
         One node could say so of a payment that was made, and have it made twice. That would cost
-        nothing if the money stays with its owner.
+        nothing if the money only moves between its owner's accounts.
         """
         views = await self._submitter.delivery.views(identity)
         executed = [one for one in views if one.state in EXECUTED]
         if not executed or not all(one.rejections for one in executed):
             return False
-        if len(executed) >= WITNESSES_MIN or not payment.is_to_other:
+        if len(executed) >= WITNESSES_MIN or not payment.is_at_stake:
             return True
         before, intent = payment.before, self._submitter.lately.find(identity)
         if before is None or intent is None or intent.is_shown_by is None:

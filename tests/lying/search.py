@@ -11,6 +11,7 @@ from typing import Final, Self
 
 from outcry.client import Scope
 from outcry.client.orders.keys import SPARE_KEY_S
+from outcry.exchange.types.actions import Transfer, Withdraw
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.hashing import digest
 from tests.lying.judge import Finding, Grant, Intent
@@ -46,11 +47,12 @@ def draw(scenarios: Sequence[Scenario], seed: int, number: int) -> Scenario:
 def _is_unfinished(ending: Ending, intent: Intent) -> bool:
     """Whether giving a call again is still the same intent.
 
-    If no money goes to another owner, programs take one node's word for a rejection. What the user
-    does after that is a second intent, as with an order.
+    If money only moves between an owner's accounts, programs take one node's word for a rejection.
+    What the user does after that is a second intent, as with an order.
     """
     is_rejected = "refused when its turn came" in ending.text
-    return ending.word != DONE and (bool(intent.receivers) or not is_rejected)
+    stays = not intent.receivers and not {Transfer, Withdraw}.isdisjoint(intent.actions)
+    return ending.word != DONE and not (stays and is_rejected)
 
 
 def _spare_grants(user: User) -> dict[bytes, Grant]:
