@@ -215,7 +215,10 @@ def deposit(
             with progress("waiting until validators have credited it"):
                 held = await trader.wait_credited(mined)
             result["credited"] = True
-            if options.account == MAIN_ACCOUNT and held.key(opened.trading.public) is None:
+            key = held.key(opened.trading.public)
+            if key is not None and not key.scope:
+                say("the trading key stays revoked; to make another: outcry wallet new-key")
+            if options.account == MAIN_ACCOUNT and key is None:
                 try:
                     if sent := await trader.authorize_if_new():
                         await finish(trader, sent, wait=True)

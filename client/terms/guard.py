@@ -9,12 +9,13 @@ out needs no confirmation.
 
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
+from http import HTTPStatus
 from itertools import chain
 
 import trio
 
 from outcry.client.evm.network_pin import NetworkPin
-from outcry.client.faults import ClientFault, RecordUnusable
+from outcry.client.faults import ClientFault, RecordUnusable, RefusedByNode
 from outcry.client.logs import get_logger
 from outcry.client.queries import term_sheets as sheets
 from outcry.client.queries.term_sheets import TermSheet
@@ -58,7 +59,7 @@ class TermsGuard:
 
     async def check(self, actions: Iterable[Action]) -> None:
         """Confirm all that these actions depend on."""
-        for action in actions:
+        for position, action in enumerate(actions):
             if isinstance(action, Withdraw):
                 await self.check_payout_fee(action)
             for reference in references(action):
@@ -67,7 +68,7 @@ class TermsGuard:
                 if isinstance(action, Cancel | CancelClient | CancelAll):
                     self._check_cancelled(reference[1])
                 else:
-                    await self._check_reference(reference)
+                    await self._check_reference(reference, may_be_new=position > 0)
 
     async def check_token(self, number: int) -> None:
         """Confirm the terms of a token."""
@@ -169,7 +170,8 @@ class TermsGuard:
         except TermsContradicted:
             return False
 
-    async def _check_reference(self, reference: Reference) -> None:
+    async def _check_reference(self, reference: Reference, *, may_be_new: bool = False) -> None:
+        """Confirm what a number stands for. It `may_be_new` if an earlier action can create it."""
         viewer, (kind, number) = self._viewer, reference
         if kind == MARKET:
             if not viewer._known.has_number(number):
@@ -183,7 +185,12 @@ class TermsGuard:
             subject = f"{kind}:{number}"
             sheet = viewer._shown.get(subject) or self.records.get(subject)
             if sheet is None:
-                sheet = await viewer.term_sheet(subject)
+                try:
+                    sheet = await viewer.term_sheet(subject)
+                except RefusedByNode as fault:
+                    if may_be_new and fault.status == HTTPStatus.NOT_FOUND:
+                        return  # no node has shown it, so the program has the number from elsewhere
+                    raise
             else:  # what the node shows later must agree
                 viewer._shown.note(sheet, viewer.endpoints[0])
         await self.require(sheet)

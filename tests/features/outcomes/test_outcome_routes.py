@@ -59,8 +59,7 @@ def fields(item, names):
 def test_routes_follow_a_market_from_its_opening_to_its_payout(outcry_node, get):
     feed, dollar = add_feed(outcry_node), get("outcome-terms")["contract_units"]
     with trader_of(outcry_node) as alice, trader_of(outcry_node) as bob:
-        send(alice, OpenOutcome(feed, 10, ANY_FEE))
-        send(alice, buy(15, "yes", 60))
+        send(alice, OpenOutcome(feed, 10, ANY_FEE), buy(15, "yes", 60))
         send(bob, buy(10, "no", 40), buy(3, "no", 30))
         send(alice, sell(4, "yes", 80))
     own = f"accounts/0x{alice.address.hex()}"
