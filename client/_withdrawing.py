@@ -43,9 +43,26 @@ _CHECK_FIRST = (
 class Withdrawing(Owner):
     """The methods of `Trader` that sign withdrawals of the wallet's own accounts."""
 
+    def _as_asked(self, action: Withdraw) -> tuple[str, str, bytes]:
+        """A withdrawal's symbol, amount and recipient, as the trader has given them.
+
+        They identify a repetition. A node can change the fee, and a token's number and decimals.
+        """
+        token = self.known_tokens[action.token]
+        return token.symbol, amounts.text(action.units, token), action.recipient
+
     def _purpose(self, action: Withdraw) -> str:
         """What tells the notes of this withdrawal from all others."""
-        return f"withdraw {self.network.hex()} {self.address.hex()} {codec.encode(action).hex()}"
+        notes, prefix = (
+            self.wallet.withdrawals,
+            f"withdraw {self.network.hex()} {self.address.hex()} ",
+        )
+        for note in notes.starting_with(prefix):
+            noted = _decoded(note.signed[0])
+            is_same = (noted.token, noted.amount, noted.receiver) == self._as_asked(action)
+            if is_same and note not in notes.held:
+                return note.wanted
+        return prefix + codec.encode(action).hex()
 
     @asynccontextmanager
     async def _withdrawing_signed(

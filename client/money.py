@@ -174,20 +174,22 @@ class Money(Withdrawing):
         """Send an action built by `withdrawal`, and yield a `Submission` to pass to `confirm`.
 
         The `with` statement is safe to retry. After an exception or a crash, the next call with the
-        same terms resumes that withdrawal and sets `begun_ms`. A new withdrawal is made if the
+        same token, amount and recipient resumes it and sets `begun_ms`. A new one is made if the
         earlier `with` block exited normally or is still running, or if you pass `another=True`.
 
         Errors: `RefusedByNode` with E114 if the earlier withdrawal was probably executed, but no
         node has a record of it.
         """
         status = await self._status_for_signing(action)
+        symbol, amount, recipient = self._as_asked(action)
+        notes, purpose = self.wallet.withdrawals, f"withdraw {amount} {symbol} {recipient.hex()}"
         # The key that began it goes on, whatever a node says of the protocol now.
-        by_owner = self.wallet.withdrawals.has(self._purpose(action))
-        by_trading_key = self._has_begun([action])
+        by_owner = notes.has(self._purpose(action))
+        by_trading_key = notes.has(self._wanted(purpose))
         if another or not (by_owner or by_trading_key):
             await self._check_payable(action, status)
         if status is None or by_trading_key or not (by_owner or _has_signed_withdrawals(status)):
-            sending = self.once([action], another=another)
+            sending = self.once([action], purpose=purpose, another=another)
         else:
             sending = self._withdrawing_signed(action, status, another=another)
         async with sending as sent:

@@ -30,7 +30,7 @@ from outcry.client.pending import PendingTransaction
 from outcry.client.views import EnvelopeView
 from outcry.client.wallet import Wallet
 from outcry.exchange.admission import check_actions
-from outcry.exchange.envelope import envelope_id
+from outcry.exchange.envelope import Scope, envelope_id
 from outcry.exchange.types.actions import Action, Pay, Transfer, Withdraw
 from outcry.exchange.types.faults import UnknownAccount, UnknownRecipient
 from outcry.primitives import codec
@@ -147,7 +147,7 @@ class Payments(Outcomes):
             return await self.batch(actions)
         check_actions(list(actions))
         another |= self._command is not None and self._command[1]
-        wanted = self._wanted(purpose or _purpose_of(actions))
+        wanted = self._wanted(purpose or codec.encode(list(actions)).hex())
         actions = await self._prepared(actions)
 
         async def send(*_: object) -> Submission:
@@ -157,10 +157,6 @@ class Payments(Outcomes):
         if self._joiner is None:
             return await send()
         return await self._joiner.submit(self.address, actions, LIFETIME_BLOCKS, send, alone=True)
-
-    def _has_begun(self, actions: Sequence[Action]) -> bool:
-        """Whether an earlier call with these actions has left its note."""
-        return self.wallet.withdrawals.has(self._wanted(_purpose_of(actions)))
 
     def _wanted(self, purpose: str) -> str:
         """What tells the notes of one payment from all others."""
@@ -187,7 +183,7 @@ class Payments(Outcomes):
         is_at_stake, before = any(map(self._is_at_stake, actions)), None
         try:
             if left is None:
-                if is_at_stake and not await self._is_covered(actions):
+                if is_at_stake and not _may_refill(actions) and not await self._is_covered(actions):
                     before = await self._proofs.account(self.address)
                 sent = await self._renewing(lambda: submitter.submit(intent))
             else:
@@ -339,5 +335,7 @@ class Payments(Outcomes):
         return False
 
 
-def _purpose_of(actions: Sequence[Action]) -> str:
-    return codec.encode(list(actions)).hex()
+def _may_refill(actions: Sequence[Action]) -> bool:
+    """Whether some actions pay and others may bring the money, so that no balance changes."""
+    pays = [Scope.WITHDRAW in action.scope for action in actions]
+    return any(pays) and not all(pays)

@@ -131,10 +131,6 @@ class BuyingMethods(ShopSender):
         check_fields(action)
         if not another:
             await self._check_first(view.number, purpose)
-        async with self._client.once([action], purpose=purpose, another=another) as sent:
-            await self._client.confirm(sent)
-        if sent.begun_ms is not None and sent.receipt is None:
-            raise PurchaseRepeated("an earlier payment for this listing was executed")
 
         async def find() -> PurchaseView | None:
             bought = await self._bought(view.number)
@@ -143,7 +139,11 @@ class BuyingMethods(ShopSender):
                 iter([one for one in bought if one.note == to_text(note.cid)] or ended), None
             )
 
-        return await self._shown(find, "the purchase is paid")
+        async with self._client.once([action], purpose=purpose, another=another) as sent:
+            await self._client.confirm(sent)
+            if sent.begun_ms is None or sent.receipt is not None:
+                return await self._shown(find, "the purchase is paid")  # until then the note stays
+        raise PurchaseRepeated("an earlier payment for this listing was executed")
 
     def _action(self, quote: PurchaseQuote, note: FileToLease) -> BuyItem:
         view, convert = quote.listing.view, quote.conversion.bounds if quote.conversion else None

@@ -18,6 +18,7 @@ from outcry.client.envelopes.submission import LIFETIME_BLOCKS
 from outcry.client.orders import payments
 from outcry.client.synchronous import Trader
 from outcry.exchange.types.actions import Pay
+from outcry.features.perpetuals.types.actions import RemoveMargin
 from outcry.testing import local_node
 from tests.lying.messages import answer
 from tests.lying.proxy import LyingNode, honest
@@ -181,6 +182,17 @@ def test_one_node_s_rejection_ends_a_note_only_if_the_balances_are_unchanged(sce
     assert str(getattr(rejected.value, "__notes__", "")).count("--another") == notes
 
 
+def test_unchanged_balances_prove_no_rejection_if_another_action_brings_the_money(scene):
+    with scene.program() as trader:
+        trader.confirm(trader.perpetuals.add_margin("USD", 500))
+    actions = [RemoveMargin(DOLLAR, 100 * USD), Pay(DOLLAR, 100 * USD, scene.payee.account)]
+    scene.liar.script = showing_outcome(rejections=[[0, "E105"], [1, "E105"]])
+    for _ in range(3):
+        with scene.program() as trader, pytest.raises(OrderRejected), trader.once(actions) as sent:
+            trader.confirm(sent)
+    assert scene.paid() == 100
+
+
 def test_two_nodes_confirm_a_rejection(scene):
     """Another payment takes the money after it was checked."""
 
@@ -256,17 +268,32 @@ def test_a_false_protocol_version_does_not_make_a_repetition_withdraw_again(scen
             return answer(request.forward().json() | {"protocol": None})
         return denying("E103", forwards=True)(request)
 
-    def withdraw():
-        with (
-            scene.program() as trader,
-            trader.withdrawing(trader.withdrawal("USD", 100)) as sent,
-        ):
-            trader.confirm(sent)
-
     scene.liar.script = posing_as_old
     with pytest.raises(ClientFault):
-        withdraw()
+        withdraw(scene)
     scene.liar.script = honest
-    withdraw()
+    withdraw(scene)
+    assert dollars_left(scene) == 900
+
+
+def withdraw(scene, **options):
+    with scene.program() as trader:
+        action = trader.withdrawal("USD", 100, scene.payee.account, **options)
+        with trader.withdrawing(action) as sent:
+            trader.confirm(sent)
+
+
+def dollars_left(scene):
+    scene.liar.deliver_all()
     balances = scene.liar.truth(f"/v1/accounts/{scene.payer.address}")["balances"]
-    assert balances[DOLLAR]["free"] == 900 * USD
+    return balances[DOLLAR]["free"] // USD
+
+
+def test_another_payout_fee_does_not_make_a_repetition_withdraw_again(scene):
+    """A proposal can change the usual fee, and a node can tell another one."""
+    scene.liar.script = denying("E105", forwards=True)
+    with pytest.raises(RefusedByNode):
+        withdraw(scene, fee=1)
+    scene.liar.script = honest
+    withdraw(scene, fee=0)
+    assert (dollars_left(scene), scene.notes()) == (900, [])

@@ -18,6 +18,7 @@ from outcry.features.marketplace.client import (
     sending,
     steps,
 )
+from outcry.features.marketplace.client.buying import BuyingMethods
 from outcry.features.marketplace.client.faults import (
     DestinationRefused,
     NotShownYet,
@@ -127,6 +128,15 @@ def test_a_repeated_purchase_pays_again_only_if_asked_to(seller, buyer, monkeypa
     with monkeypatch.context() as patch:
         patch.setattr(sending, "SHOWN_DEADLINE_S", 0)
         with pytest.raises(NotShownYet):
+            buy(buyer, listing)
+
+    async def hidden(*_):
+        return []
+
+    with monkeypatch.context() as patch:
+        patch.setattr(BuyingMethods, "_bought", hidden)
+        patch.setattr(sending, "SHOWN_DEADLINE_S", 0)
+        with pytest.raises(PurchaseRepeated, match="was executed"):
             buy(buyer, listing)
     with pytest.raises(PurchaseRepeated, match="purchase 1"):
         buy(buyer, listing)
