@@ -12,6 +12,7 @@ import trio
 
 from outcry.answers.accounts import KeyView
 from outcry.client.faults import ClientFault
+from outcry.client.orders.renewal import Authorization
 from outcry.client.store import RecordStore
 from outcry.client.trader import Trader
 from outcry.client.wallet import Wallet
@@ -80,12 +81,17 @@ class Profile:
         key = self.key()
         is_same_account = key is not None and key.account == owner.address
         credentials = self.credentials() if is_same_account else Credentials.create()
-        if key is None or not is_same_account or not await _is_renewable(owner, key):
+        renewal = await _renewal(owner, key) if key and is_same_account else None
+        if key is None or renewal is None:
             key = StoredKey(owner.address, Wallet.create().evm.secret)
         self._get_passphrase()  # without one, no key is authorized
         wallet = key.wallet()
         public, broker = wallet.trading.public, wallet.account
-        await owner.confirm(await owner.authorize(Scope.TRADE, valid_s, public, broker=broker))
+        if renewal is None:
+            sent = await owner.authorize(Scope.TRADE, valid_s, public, broker=broker)
+        else:
+            sent = await owner._grant(public, renewal, valid_s, broker)
+        await owner.confirm(sent)
         if key != self.key():
             self._save(_Secrets(credentials, key))
         return key
@@ -121,11 +127,13 @@ class Profile:
         return self._passphrase
 
 
-async def _is_renewable(owner: Trader, key: StoredKey) -> bool:
-    """Whether a signed state shows the key unrevoked. A node's word could revive a stolen one."""
+async def _renewal(owner: Trader, key: StoredKey) -> Authorization | None:
+    """The key's renewal, if a signed state shows it unrevoked. It is void if that state is old."""
     account = await owner.proven_account(owner.wallet.account)
     listed = account.key(key.wallet().trading.public) if account else None
-    return listed is not None and bool(listed.scope)
+    if account is None or listed is None or not listed.scope:
+        return None
+    return Authorization(account.sequence, Scope.TRADE, listed.subaccount)
 
 
 async def check_key(trader: Trader, warn: Callable[[str], None]) -> KeyView:

@@ -45,15 +45,18 @@ class Keys(Renewing):
         If this takes a right away, `confirm` returns only once a signed state shows that.
         """
         public = self.wallet.trading.public if key is None else key
-        told, sequence = await self.account(self.wallet.account), self._grants.sequence
-        if told.authorization_sequence > sequence:  # with a false one, this could undo later ones
-            sequence = max(sequence, (await self._proofs.existing(self.wallet.account)).sequence)
-        listed = told.key(public)
-        before = (self._grants.scope_of(public) or 0) | (listed.scope if listed else 0)
+        told, signed = await self.account(self.wallet.account), self._grants.sequence
+        # A node can hold an authorization back. Only a revocation may skip a sequence, since a
+        # grant that does so could undo a later revocation from another machine.
+        sequence, before = -1 if scope else signed, int(self._grants.scope_of(public) or 0)
+        if max(told.authorization_sequence, signed) > sequence:
+            proven = await self._proofs.existing(self.wallet.account)
+            sequence = max(sequence, proven.sequence)
+            before |= listed.scope if (listed := proven.key(public)) else 0
 
         def is_shown_by(owner: ProvenAccount) -> bool:
-            now = owner.key(public)
-            return owner.sequence > sequence and not (now is not None and now.scope & ~int(scope))
+            now, is_current = owner.key(public), owner.sequence >= max(sequence + 1, signed)
+            return is_current and not (now is not None and now.scope & ~int(scope))
 
         wanted = Authorization(sequence, scope, self._number)
         sent = await self._grant(public, wanted, valid_s, broker)

@@ -2,13 +2,17 @@
 
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 
 import pytest
+import trio
 from msgspec.structs import replace
 
 from outcry.client import AccountUnproven, OutcomeUnknown, RefusedByNode, Scope, Wallet
 from outcry.client.envelopes.expiry import BLOCK_TIME_AHEAD_MS_MAX, bounded_time_ms
 from outcry.client.synchronous import Trader
+from outcry.client.trader import Trader as AsyncTrader
+from outcry.connector.keys import Profile
 from outcry.exchange.types.faults import KeyNotAuthorized
 from outcry.testing import local_node
 from tests.lying.messages import answer, refusal
@@ -137,13 +141,18 @@ def test_no_node_chooses_the_sequence_of_an_authorization(liar, trader, false_se
     assert account(liar, trader)["authorization_sequence"] == 1
 
 
-def test_a_revocation_voids_the_authorizations_that_a_node_holds_back(liar, trader):
-    liar.script = lambda request: refusal("E105") if request.envelopes else None
-    for _ in range(3):
+@pytest.mark.parametrize("has_records", [True, False])
+def test_a_revocation_voids_the_authorizations_that_a_node_holds_back(liar, trader, has_records):
+    for told in range(3):
+        showing = showing_account(trader, lambda it, n=told: it | {"authorization_sequence": n})
+        liar.script = lambda request, showing=showing: (
+            refusal("E105") if request.envelopes else showing(request)
+        )
         with pytest.raises(RefusedByNode):
             trader.authorize()
     liar.script = honest
-    trader.confirm(trader.authorize(Scope(0)))
+    with Trader.connect(liar.url, trader.wallet if has_records else copy_of(trader)) as later:
+        later.confirm(later.authorize(Scope(0)))
     liar.deliver_all()
     assert scopes(liar, trader) == [0]
 
@@ -162,6 +171,35 @@ def test_a_right_is_taken_away_only_once_a_proof_shows_it(liar, trader, take_awa
     liar.script = holding_back(liar)
     with pytest.raises(OutcomeUnknown, match="does not show it"):
         trader.confirm(take_away(trader))
+
+
+@pytest.mark.long
+def test_a_repeated_narrowing_needs_a_proof_too(liar, trader):
+    trader.confirm(trader.authorize())
+    holding, showing = holding_back(liar), showing_key(trader, scope=Scope.CHAT)
+    liar.script = lambda request: holding(request) or showing(request)
+    for _ in range(2):
+        with pytest.raises(OutcomeUnknown, match="does not show it"):
+            trader.confirm(trader.authorize(Scope.CHAT))
+
+
+@pytest.mark.long
+def test_no_outdated_proof_brings_the_connector_s_revoked_key_back(liar, trader):
+    profile = Profile(trader.wallet.store("connector"), trader.network, "0", lambda _: "secret")
+
+    async def authorize():
+        async with AsyncTrader.connect(liar.url, trader.wallet) as owner:
+            return await profile.authorize(owner, 60)
+
+    public = trio.run(authorize).wallet().trading.public
+    path = f"/v1/accounts/{trader.wallet.address}/signed-proof"
+    outdated = [answer(liar.truth(path))]
+    with Trader.connect(liar.url, copy_of(trader)) as elsewhere:
+        elsewhere.confirm(elsewhere.authorize(Scope(0), key=public))
+    liar.script = lambda request: outdated.pop() if outdated and request.path == path else None
+    with suppress(RefusedByNode):
+        trio.run(authorize)
+    assert not trader.account(trader.address).key(public).scope
 
 
 @pytest.mark.parametrize("has_records", [True, False])
