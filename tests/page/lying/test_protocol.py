@@ -8,11 +8,18 @@ import pytest
 from nacl.signing import SigningKey
 
 from outcry.client import Scope, Wallet
+from outcry.client.envelopes.proofs import HEIGHT_AHEAD_BLOCKS_MAX
 from outcry.client.synchronous import Trader
-from outcry.exchange.envelope import Authorization, SignedWithdrawal
+from outcry.exchange.envelope import (
+    ENVELOPE_BYTES_MAX,
+    Authorization,
+    SignedWithdrawal,
+    Transaction,
+)
 from outcry.exchange.types.actions import Pay, Place
 from outcry.features.amm.types.actions import Convert
 from outcry.features.perpetuals.types.actions import AddMargin, Leveraged
+from outcry.primitives import codec
 from outcry.testing import local_node
 from tests.lying.judge import Grant, Intent, Judge, Told
 from tests.lying.lies import SeededLies
@@ -165,3 +172,17 @@ def test_a_grant_that_a_node_holds_back_cannot_undo_a_later_revocation(liar, bro
     liar.deliver_all()
     keys = liar.truth(f"/v1/accounts/0x{browser.account.hex()}")["keys"]
     assert not any(key["scope"] for key in keys)
+
+
+def test_a_false_height_keeps_no_envelope_valid_for_long(liar, attempt):
+    def exaggerate(request):
+        if request.path == "/v1/status":
+            return answer(request.forward().json() | {"height": 10**7})
+        return None
+
+    case, _, _ = attempt("order", exaggerate)
+    signed = [codec.decode(Transaction, one, bytes_max=ENVELOPE_BYTES_MAX) for one in case.signed]
+    assert (
+        max(one.last_valid for one in signed) <= liar.node.height + HEIGHT_AHEAD_BLOCKS_MAX + 1_000
+    )
+    assert case.is_done

@@ -26,6 +26,7 @@ import { Nonces } from "./nonces.ts";
 import type { Part, Receipt } from "./receipts.ts";
 import { isRefused, misbehaved, nullIfAbsent, Refused } from "./refused.ts";
 import type { Granting } from "./trust/granting.ts";
+import { believedHeight } from "./trust/heights.ts";
 import { Sealer } from "./validators/sealing.ts";
 import { Seals } from "./validators/seals.ts";
 import { warnIfUnsafe } from "./versions.ts";
@@ -135,8 +136,8 @@ export class Trader {
   }
 
   /**
-   * Have `actions` taken in one envelope, at most once. `onSigned` hears its id before it is sent,
-   * and that of each envelope that takes its place. `account` may name a subaccount of the owner.
+   * Have `actions` taken in one envelope, at most once. `onSigned` hears its id and nonce before it
+   * is sent, and those of each envelope that takes its place. `account` may name a subaccount.
    *
    * All envelopes for a call have one nonce, so only one of them can ever be executed. If a node
    * calls it used and none knows by which envelope, this throws E446; only cancels get a new one.
@@ -145,7 +146,7 @@ export class Trader {
    */
   async submit(
     actions: readonly Action[],
-    onSigned: (envelopeId: string) => void = () => {},
+    onSigned: Call["onSigned"] = () => {},
     account = this.account,
   ): Promise<Receipt> {
     checkActions(actions, this.#network);
@@ -164,13 +165,13 @@ export class Trader {
       intent.nonce ??= await this.#nonce(actions);
       const [group, height] = await Promise.all([
         isOpen ? null : this.#seals.group(),
-        this.#api.height(signed.length ? 0 : HEIGHT_AGE_MS_MAX),
+        this.#height(signed.length ? 0 : HEIGHT_AGE_MS_MAX),
       ]);
       const fields = [signer, intent.nonce, height + LIFETIME_BLOCKS, actions] as const;
       const wire = group ? sealEnvelope(...fields, group, this.#sealer) : signEnvelope(...fields);
       const id = this.#courier.idOf(wire);
       signed.push(id);
-      onSigned(id);
+      onSigned(id, intent.nonce);
       try {
         return await this.#courier.deliver(wire, signed.slice(0, -1));
       } catch (error) {
@@ -182,7 +183,7 @@ export class Trader {
         const mayOpen = !isOpen && !isLast && !needSeal(actions, this.#network);
         if (!isRefused(error, NONCE_USED, ...(mayOpen ? ONLY_UNSEALED : []))) throw error;
         const taken = (await this.#courier.appeal(wire)) ?? (await this.#survivor(signed));
-        if (taken && taken.envelope !== id) onSigned(taken.envelope);
+        if (taken && taken.envelope !== id) onSigned(taken.envelope, intent.nonce);
         if (taken) return taken;
         if (error.code !== NONCE_USED) isOpen = true;
         else if ((await this.#mayChange(intent.nonce, actions)) && !isLast) delete intent.nonce;
@@ -203,6 +204,10 @@ export class Trader {
     if (typeof sent === "string") return this.#courier.outcome(sent, deadlineMs);
     const status = await this.#courier.outcome(sent.envelope, deadlineMs);
     return sent.part ? ownStatus(status, sent.part) : status;
+  }
+
+  async #height(ageMsMax: number): Promise<number> {
+    return believedHeight(this.#api, this.#network, this.account, await this.#api.height(ageMsMax));
   }
 
   async #nonce(actions: readonly Action[]): Promise<number> {

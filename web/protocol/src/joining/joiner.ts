@@ -24,7 +24,7 @@ const JOINABLE: readonly unknown[] = [
 export interface Call {
   account: string;
   actions: readonly Action[];
-  onSigned(envelopeId: string): void;
+  onSigned(envelopeId: string, nonce: number): void;
 }
 
 interface Waiting extends Call {
@@ -126,8 +126,8 @@ export class Joiner {
   async #send(calls: Waiting[], intent: Intent = {}): Promise<void> {
     const { account } = calls[0] as Waiting;
     const actions = calls.flatMap((call) => call.actions);
-    const onSigned = (id: string) => {
-      for (const call of calls) call.onSigned(id);
+    const onSigned = (id: string, nonce: number) => {
+      for (const call of calls) call.onSigned(id, nonce);
     };
     try {
       const receipt = await this.#sender.send({ account, actions, onSigned }, intent);

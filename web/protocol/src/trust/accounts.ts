@@ -11,6 +11,7 @@ import { checkSigned, SIGNED_MS_MAX } from "../signed.ts";
 import { Seals } from "../validators/seals.ts";
 import type { ValidatorSet } from "../validators/set.ts";
 import type { NameView, SignedProofView } from "../views.ts";
+import { newestProven, noteProven } from "./heights.ts";
 
 const ARITY = 16;
 const HASH_BYTES = 32;
@@ -56,13 +57,11 @@ export async function provenAccount(
   network: Network,
   address: string,
 ): Promise<ProvenAccount | null> {
-  const name = `proven.${network.id}`;
   // The epoch comes first: with the keys of a past one, a thief could sign any height.
   const isOlder = (epoch: number, height: number, [first = 0, second = 0]: number[]) =>
     (epoch - first || height - second) < 0;
-  const newest = () => network.records.get<number[]>(name, []);
   for (let left = api.nodes.length - 1; ; left--) {
-    const before = newest(); // a later request may overtake this one
+    const before = newestProven(network); // a later request may overtake this one
     const path = `/v1/accounts/${address}/signed-proof`;
     const view = await api.get<SignedProofView>(path, {}, SIGNED_MS_MAX).catch(nullIfAbsent);
     if (view === null) return null;
@@ -71,7 +70,7 @@ export async function provenAccount(
       const account = checkedAccount(view, address, validators, network.idBytes);
       if (isOlder(view.epoch, account.height, before)) throw new Error("it shows an old state");
       const position = [Math.min(view.epoch, validators.epoch), account.height] as const;
-      if (!isOlder(...position, newest())) network.records.put(name, position);
+      if (!isOlder(...position, newestProven(network))) noteProven(network, ...position);
       return account;
     } catch (error) {
       api.demote(node);
