@@ -1,6 +1,7 @@
 """Proven markets in the page, with real contracts and proofs."""
 
 import hashlib
+import re
 import subprocess
 import sys
 from unittest.mock import patch
@@ -96,7 +97,8 @@ def buy(page, size, price):
     show(page, "Orders")
     form.get_by_label("Price", exact=True).fill(price)
     form.get_by_label("Size").fill(size)
-    press(form, "Buy XOM")
+    terms = re.compile(rf"^Buy XOM [\d\s.]+ at {price}")
+    form.get_by_role("button", name=terms).click()
     return form
 
 

@@ -6,6 +6,7 @@ import { useSignalEffect } from "@preact/signals";
 import { presentOwner } from "../account/owner.ts";
 import { Available } from "../available/Available.tsx";
 import { availability } from "../available/availability.ts";
+import { priceText, sizeText } from "../market/figures.ts";
 import { levels } from "../market/quotes.ts";
 import { marketLimit } from "../orders/costs.ts";
 import { draft, edit, isFormOpen, turnTo } from "../orders/draft.ts";
@@ -58,12 +59,13 @@ export function OrderForm({ market, waits }: { market: ProvenMarket; waits: bool
     const most = limitFor(1) && highest(STEPS_MAX, (lots) => amountsFor(lots).most <= free);
     edit({ size: grid.size(Math.floor((most * part) / 100)) });
   };
+  const chosen = type === "market" ? "ioc" : lifetime;
   const send = async () => {
     if (type === "market" && offers.length === 0) throw new Error(t("orders.stop.noOffers"));
     if (!ticks || !lots) throw new Error(t("proven.order.incomplete"));
     if (amounts.most > free) throw new Error(t("proven.order.short", { sum: sumText(free, sold) }));
     if (feePpm > FEE_PPM_MAX) throw new Error(t("proven.order.feeHigh"));
-    const [owner, chosen] = [presentOwner(), type === "market" ? "ioc" : lifetime];
+    const owner = presentOwner();
     const { consent } = await sign(owner, [base, quote], amounts, SPANS_S[chosen]);
     await carryOut([placeProven(consent, chosen)], owner.account);
     edit({ size: "" });
@@ -74,7 +76,22 @@ export function OrderForm({ market, waits }: { market: ProvenMarket; waits: bool
     { name: t("proven.order.most"), value: sumText(amounts.most, sold) },
     { name: t("proven.order.least"), value: sumText(amounts.least, bought) },
   ];
-  const action = t(`orders.form.${side}`, { base: base.symbol });
+  const terms = t(type === "market" ? "proven.order.market" : "orders.form.limit", {
+    size: sizeText(grid, lots),
+    price: priceText(grid, ticks),
+  });
+  const manner = type === "limit" && chosen !== "gtc" && ` · ${t(`proven.lifetime.${chosen}`)}`;
+  const action = (
+    <>
+      {t(`orders.form.${side}`, { base: base.symbol })}{" "}
+      {ticks > 0 && lots > 0 && (
+        <small>
+          {terms}
+          {manner}
+        </small>
+      )}
+    </>
+  );
   return (
     <div class="order-form proven">
       <Form action={action} tone={`${side} send`} disabled={waits} onSubmit={send}>

@@ -11,7 +11,7 @@ import { wordFor } from "./wording.ts";
 const STATES = ["open", "matched", "committed", "proved", "final"];
 
 interface FormProps {
-  action: string;
+  action: ComponentChildren;
   /** The class of its button. */
   tone?: string;
   disabled?: boolean;
