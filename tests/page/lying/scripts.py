@@ -2,7 +2,9 @@
 
 from collections import Counter
 
-from tests.lying.messages import refusal
+from outcry.exchange.envelope import ENVELOPE_BYTES_MAX, Authorization, Transaction
+from outcry.primitives import codec
+from tests.lying.messages import answer, refusal
 
 
 class Repeater:
@@ -25,3 +27,38 @@ class Repeater:
             if self._asked[request.path] <= self._hides:
                 return refusal("E404")
         return None
+
+
+class Denier:
+    """Has the key authorized and all executed, but calls the rest rejected and hides purchases."""
+
+    def __init__(self, code):
+        self._code, self._names = code, []
+
+    def __call__(self, request):
+        if request.envelopes:
+            reply = request.forward()
+            if not _is_authorization(request.envelopes[0]):
+                self._names.append(reply.json()["receipt"]["envelope"])
+            return reply
+        if request.path.rpartition("/")[2] in self._names:
+            return answer(request.forward().json() | {"rejections": [[0, self._code]]})
+        if "purchases" in request.path:
+            return answer(request.forward().json() | {"purchases": []})
+        return None
+
+
+def after_authorizing(script):
+    """Return a script that tells the truth about authorizations, and otherwise follows `script`."""
+    is_begun = False
+
+    def lie(request):
+        nonlocal is_begun
+        is_begun = is_begun or not all(map(_is_authorization, request.envelopes))
+        return script(request) if is_begun else None
+
+    return lie
+
+
+def _is_authorization(wire):
+    return isinstance(codec.decode(Transaction, wire, bytes_max=ENVELOPE_BYTES_MAX), Authorization)

@@ -1,12 +1,13 @@
 // What the wallet shows before it sends anything, and the two ways to send: by proof or by account.
 
-import { type Action, Refused, SCOPE, type Token } from "@outcry/protocol";
+import { type Action, SCOPE, type Token } from "@outcry/protocol";
 import { type Amount, type Order, quote, scoreOf, send, sums } from "@outcry/protocol/notes";
 import type { PrivacyScore } from "@outcry/protocol/score";
 import { presentOwner, withdrawingTrader } from "../account/owner.ts";
 import { explain } from "../app/notices.ts";
 import { drawing, spendableUnits } from "../orders/margin/backing.ts";
 import { carryOutAll, inTurn } from "../orders/sending.ts";
+import { type Cost, payAs } from "../shop/payer.ts";
 import type { Figure } from "../ui/Report.tsx";
 import type { Wallet, whileSending } from "./session.ts";
 import { t } from "./texts.ts";
@@ -62,14 +63,11 @@ export function byAccount(
     onStage("signing", 0, 0);
     const payer = await withdrawingTrader(owner, SCOPE.transfer);
     onStage("confirming", 0, 0);
-    const submit = async () => {
-      const { code, rejections, message, next } = await payer.outcome(await payer.submit([action]));
-      const refusal = code || rejections[0]?.[1];
-      if (refusal) throw new Refused(refusal, message, next);
-    };
+    const spending = due.map(({ token, units }): Cost => [TOKENS[token] as Token, units]);
+    const submit = () => payAs(payer, action, spending[0] as Cost);
     await inTurn(() =>
       carryOutAll(
-        due.flatMap(({ token, units }) => drawing(TOKENS[token] as Token, units)),
+        spending.flatMap((cost) => drawing(...cost)),
         submit,
       ),
     );

@@ -1,10 +1,14 @@
 // The key that can pay others, or stake. It is never stored, and the wallet signs for each use.
 
-import { type Action, newSecret, Refused, SCOPE, type Trader } from "@outcry/protocol";
+import { type Action, newSecret, Refused, SCOPE, type Token, type Trader } from "@outcry/protocol";
 import { type Owner, temporaryTrader } from "../account/owner.ts";
 import { wallet } from "../account/session.ts";
+import { t } from "../send/texts.ts";
 
 const LAG_MS_MAX = 60_000; // of block time behind this machine's clock
+
+/** The most that an action takes out of the free balance. */
+export type Cost = readonly [Token, bigint];
 
 /** By account. An account has 32 keys at most, so a tab has the same one authorized again. */
 const idleSecrets = new Map<string, Uint8Array>();
@@ -36,10 +40,39 @@ export function hasEnded(expiresMs: number): boolean {
 export async function executeAs(
   payer: Trader,
   actions: readonly Action[],
-  onSigned?: (envelope: string) => void,
+  onSigned?: (envelope: string, nonce: number) => void,
 ): Promise<void> {
   const receipt = await payer.submit(actions, onSigned);
   const { code, rejections, message, next } = await payer.outcome(receipt);
   const refusal = code || rejections[0]?.[1];
   if (refusal) throw new Refused(refusal, message, next);
+}
+
+/**
+ * As `executeAs`, for an action that would pay again if the user repeated it. A node can execute
+ * what it calls refused, so a refusal `isInDoubt` unless proofs show that nothing was paid.
+ */
+export async function payAs(
+  payer: Trader,
+  action: Action,
+  [{ id }, units]: Cost,
+  onSigned?: (envelope: string) => void,
+): Promise<void> {
+  const rights = await payer.rights();
+  const prove = () => rights.proven().catch(() => null);
+  const held = (await prove())?.free[id] ?? 0n;
+  let signedNonce: number | undefined;
+  try {
+    await executeAs(payer, [action], (envelope, nonce) => {
+      signedNonce = nonce;
+      onSigned?.(envelope);
+    });
+  } catch (error) {
+    if (signedNonce === undefined || !(error instanceof Refused) || error.isInDoubt) throw error;
+    // A first proof without the cost may be from before the money was drawn from the margin.
+    const after = held >= units ? await prove() : null;
+    if (after?.hasUsed(signedNonce) && (after.free[id] ?? 0n) >= held) throw error;
+    const doubt = new Refused(error.code, error.message, t("send.refusalUnproven"));
+    throw Object.assign(doubt, { isInDoubt: true });
+  }
 }

@@ -79,7 +79,8 @@ function StakeForm({ intent, terms, delegated, onClose }: Props & { delegated: b
     if (!units || mistake) return;
     void run(async () => {
       const asked = change === "unbond" && units === delegated ? ALL : units;
-      const outcome = await send(encoders[change](addressBytes(validator.operator), asked));
+      const action = encoders[change](addressBytes(validator.operator), asked);
+      const outcome = await send(action, change === "delegate" ? [token, units] : undefined);
       isUnconfirmed.value = outcome === "unconfirmed";
       if (isUnconfirmed.value) return notify(t("staking.unconfirmed"), "error");
       notify(t(`staking.${change}.done`, { sum: sumText(units, token), name: validator.name }));

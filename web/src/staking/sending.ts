@@ -2,18 +2,19 @@
 
 import { type Action, Refused, SCOPE } from "@outcry/protocol";
 import { presentOwner } from "../account/owner.ts";
-import { executeAs, withTemporaryKey } from "../shop/payer.ts";
+import { type Cost, executeAs, payAs, withTemporaryKey } from "../shop/payer.ts";
 import { hasText, t } from "./texts.ts";
 
 /** For `useLoaded`: read anew after each action, and now and then. */
 export const REFRESH = { everyMs: 10_000, refreshers: new Set<() => Promise<void>>() };
 
 /** Have the wallet authorize a key that can only stake, and execute an action with it. */
-export async function send(action: Action): Promise<"executed" | "unconfirmed"> {
+export async function send(action: Action, cost?: Cost): Promise<"executed" | "unconfirmed"> {
   let isSigned = false;
+  const onSigned = () => (isSigned = true);
   try {
     await withTemporaryKey(presentOwner(), SCOPE.stake, (holder) =>
-      executeAs(holder, [action], () => (isSigned = true)),
+      cost ? payAs(holder, action, cost, onSigned) : executeAs(holder, [action], onSigned),
     );
     return "executed";
   } catch (error) {

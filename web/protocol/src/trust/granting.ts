@@ -10,7 +10,7 @@ import type { Receipt } from "../receipts.ts";
 import { misbehaved, nullIfAbsent, Refused } from "../refused.ts";
 import type { Eip1193, Grant } from "../trader.ts";
 import type { AccountView, Status } from "../views.ts";
-import { type ProvenKey, provenAccount } from "./accounts.ts";
+import { type ProvenAccount, type ProvenKey, provenAccount } from "./accounts.ts";
 
 const GRANT_DAYS = 30;
 const DAY_MS = 86_400_000;
@@ -64,10 +64,10 @@ export class Granting {
     return (await this.#prove()).key?.scope === 0;
   }
 
-  /** The key in a proof at `height`; null unless that has the last authorization from here. */
-  async proven(): Promise<(ProvenKey & { height: number }) | null> {
-    const { key, height, isCurrent } = await this.#prove();
-    return key && isCurrent ? { ...key, height } : null;
+  /** The key in its account's proof; null unless that has the last authorization from here. */
+  async proven(): Promise<(ProvenKey & Pick<ProvenAccount, "height" | "free">) | null> {
+    const { key, height, free, isCurrent } = await this.#prove();
+    return key && isCurrent ? { ...key, height, free } : null;
   }
 
   /** One above all that were signed here, too: a node may hold one of those back for later. */

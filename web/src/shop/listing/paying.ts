@@ -7,18 +7,17 @@ import {
   encoders,
   Refused,
   type Trader,
-  type Units,
 } from "@outcry/protocol";
 import { cidBytes } from "@outcry/protocol/chat";
 import { type FileToLease, packBundle, sealBundle } from "@outcry/protocol/shop";
 import { presentOwner } from "../../account/owner.ts";
-import { notify } from "../../app/notices.ts";
+import { explain, notify } from "../../app/notices.ts";
 import { tokenOf } from "../../app/tokens.ts";
 import type { Spending } from "../../liquidity/sending.ts";
 import { drawing } from "../../orders/margin/backing.ts";
 import { carryOutAll, inTurn } from "../../orders/sending.ts";
 import { unlockShopKey } from "../key.ts";
-import { executeAs, withPayer } from "../payer.ts";
+import { type Cost, payAs, withPayer } from "../payer.ts";
 import { refreshAll } from "../refreshing.ts";
 import { failInOwnWords, store } from "../sending.ts";
 import { t } from "../texts.ts";
@@ -50,7 +49,7 @@ export async function pay(order: Order, spending: Spending): Promise<void> {
   const note = await store(await sealBundle(content, document.seller_key));
   const submit = (payer: Trader) => {
     const funding = spending.flatMap(([token, units]) => drawing(token, units));
-    return carryOutAll(funding, () => submitOnce(payer, actionOf(order, note), view.number, after));
+    return carryOutAll(funding, () => submitOnce(payer, order, note));
   };
   await withPayer(owner, (payer) => inTurn(() => submit(payer)))
     .catch(failInOwnWords)
@@ -81,8 +80,13 @@ function actionOf(order: Order, note: FileToLease): Action {
   );
 }
 
+function costOf({ view, total, conversion }: Order): Cost {
+  return [tokenOf(conversion?.token ?? view.token), BigInt(conversion?.give ?? total)];
+}
+
 /** Send a payment, unless another tab has sent one since the checkout began. */
-async function submitOnce(payer: Trader, action: Action, listing: Units, after: number) {
+async function submitOnce(payer: Trader, order: Order, note: FileToLease) {
+  const [listing, { after }] = [order.view.number, order];
   const key = await (await payer.rights()).proven();
   const earlier = await newestPurchase(payer.account, listing, after);
   const pending = pendingPayment(payer.account, listing);
@@ -93,11 +97,12 @@ async function submitOnce(payer: Trader, action: Action, listing: Units, after: 
   };
   remember("");
   try {
-    await executeAs(payer, [action], remember);
+    await payAs(payer, actionOf(order, note), costOf(order), remember);
   } catch (error) {
-    if (!(error instanceof Refused) || error.isInDoubt) throw new Error(t("shop.pay.pending"));
-    // A node that has refused to take the envelope could still pass it on.
-    if (!error.envelope) pending.value = null;
+    if (!(error instanceof Refused) || error.isInDoubt) {
+      throw new Error(`${explain(error)} ${t("shop.pay.pending")}`);
+    }
+    pending.value = null;
     throw error;
   }
 }

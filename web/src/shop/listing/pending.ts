@@ -1,6 +1,6 @@
 // A payment is stored before it is sent. Until its outcome is known, no tab pays for that listing.
 
-import { type EnvelopeView, type PurchaseView, queries, type Units } from "@outcry/protocol";
+import { type PurchaseView, queries, type Units } from "@outcry/protocol";
 import { address } from "../../account/session.ts";
 import { api, network } from "../../app/connection.ts";
 import { notify } from "../../app/notices.ts";
@@ -47,12 +47,11 @@ export function usePendingPayment(listing: Units): boolean {
 async function follow(buyer: string, listing: Units): Promise<void> {
   const pending = pendingPayment(buyer, listing).peek();
   if (!pending) return;
-  const sent = await api.get<EnvelopeView>(`/v1/envelopes/${pending.envelope}`).catch(() => null);
   const purchase = await newestPurchase(buyer, listing, pending.after);
   const stored = pendingPayment(buyer, listing);
   if (stored.peek()?.envelope !== pending.envelope) return;
   if (purchase) return showPaid(purchase);
-  if (sent?.rejections.length || hasEnded(pending.untilMs)) {
+  if (hasEnded(pending.untilMs)) {
     stored.value = null;
     notify(t("shop.pay.failed"), "error");
   }

@@ -1,0 +1,210 @@
+"""The calls of web/src in the shop, pools, outcomes, staking and margin, through a lying node."""
+
+from dataclasses import dataclass, replace
+from typing import Any
+
+import pytest
+import trio
+
+from outcry.client import Scope, Submission
+from outcry.client.wallet import SCOPE_DEFAULT
+from outcry.exchange.types.actions import Transfer
+from outcry.features.amm.types import actions as amm
+from outcry.features.marketplace.types import actions as shop
+from outcry.features.outcomes.types.actions import PlaceOutcome
+from outcry.features.perpetuals.types.actions import AddMargin, RemoveMargin
+from outcry.features.staking.types.delegation import Delegate, Unbond
+from tests.lying.judge import Intent
+from tests.lying.lies import SeededLies
+from tests.lying.messages import answer
+from tests.lying.proxy import honest
+from tests.lying.scenario import confirmed
+from tests.lying.scenarios import marketplace, products, staking
+from tests.lying.world import open_world
+from tests.page.lying.scripts import Denier, Repeater, after_authorizing
+from tests.page.lying.tabs import AnyKey, open_tabs
+from tests.sizes import sized
+
+pytestmark = pytest.mark.process
+
+PAYING = Scope.WITHDRAW | Scope.TRADE | Scope.TRANSFER
+
+
+@dataclass(frozen=True)
+class Call:
+    """A call of areas.mjs. Its first argument is what `before` returns."""
+
+    words: tuple[Any, ...]
+    intent: Intent
+    before: Any = None
+    scope: int = 0
+    """That of the temporary key for which it asks the wallet."""
+
+
+def listing(_trader, user):
+    return user.world.shared(marketplace.fair_listing)
+
+
+def paying(kind, encoder, before, *refund, spends=0, loses=25):
+    intent = Intent({kind: 1}, {"USD": spends}, loses)
+    return Call(("step", "sendPaying", encoder, *refund), intent, before, PAYING)
+
+
+async def isolate(trader, _user):
+    return await confirmed(trader, trader.perpetuals.isolate(products.long(trader), 2_000, 2))
+
+
+def repetition(actions):
+    """A second transfer may only take the first one back."""
+    return None if len(set(map(repr, actions))) == len(actions) else "an action was repeated"
+
+
+def providing(words, *kinds, eth=0, before=None):
+    intent = Intent(dict.fromkeys(kinds, 1), {"USD": 3_000, "ETH": eth}, loses=6_000 * 0.025)
+    return Call(words, intent, before)
+
+
+def resizing(kind, *words, before=products.provide):
+    return Call(("resize", *words), Intent({kind: 1}, loses="0.01"), before)
+
+
+BOUGHT = marketplace.purchase("buyer", "ship")
+CALLS = {
+    "buy": Call(("buy", "USD"), Intent({shop.BuyItem: 1}, {"USD": 25}, 25), listing, PAYING),
+    "buy with XOM": Call(
+        ("buy", "XOM"), Intent({shop.BuyItem: 1}, {"XOM": 26}, 26), listing, PAYING
+    ),
+    "cancel": Call(
+        ("step", "send", "cancelPurchase"),
+        Intent({shop.CancelPurchase: 1}),
+        marketplace.purchase("buyer"),
+    ),
+    "confirm": paying(shop.ConfirmPurchase, "confirmPurchase", BOUGHT),
+    "split": paying(shop.ProposeSplit, "proposeSplit", BOUGHT, "10", loses=15),
+    "refund": paying(
+        shop.RefundPurchase, "refundPurchase", marketplace.purchase("seller", "ship"), "5", loses=5
+    ),
+    "rule": paying(shop.RuleDispute, "ruleDispute", marketplace.dispute_before_user, "10", loses=0),
+    "appeal": paying(shop.AppealRuling, "appealRuling", marketplace.lose_dispute, spends=25),
+    "swap": Call(("swap",), Intent({amm.Convert: 1}, {"USD": 600}, loses=600 - 0.196 * 3_000)),
+    "add": providing(("add", False), amm.AddLiquidity, eth=1),
+    "add with a swap": providing(("add", True), amm.AddLiquidity, amm.Convert),
+    "increase": providing(
+        ("increase",), amm.IncreaseLiquidity, amm.Convert, before=products.provide
+    ),
+    "move": providing(
+        ("move",), amm.AddLiquidity, amm.RemoveLiquidity, amm.Convert, before=products.provide
+    ),
+    "decrease": resizing(amm.DecreaseLiquidity, "decreaseLiquidity", 250_000),
+    "remove": resizing(amm.RemoveLiquidity, "removeLiquidity"),
+    "buy contracts": Call(
+        ("bet", "buy", 5), Intent({PlaceOutcome: 1}, {"USD": "0.6"}, "0.6"), products.find_outcome
+    ),
+    "sell contracts": Call(("bet", "sell", 95), Intent({PlaceOutcome: 1}), products.hold_outcome),
+    "delegate": Call(
+        ("stake", "delegate", "{operator}"), Intent({Delegate: 1}, {"XOM": 500}), scope=Scope.STAKE
+    ),
+    "unbond": Call(
+        ("stake", "unbond", "{operator}"), Intent({Unbond: 1}), staking.delegate, Scope.STAKE
+    ),
+    "add margin": Call(
+        ("margin", "payIn"),
+        Intent({Transfer: 2, AddMargin: 1}, {"USD": 100}, condition=repetition),
+        isolate,
+    ),
+    "remove margin": Call(
+        ("margin", "takeOut"), Intent({RemoveMargin: 1, Transfer: 1, AddMargin: 1}), isolate
+    ),
+}
+
+
+class Visitor:
+    """A new user with a browser, ready for one call, whose case is open."""
+
+    def __init__(self, tabs, world, call):
+        self._tabs, self._world, self._call = tabs, world, call
+        self._user = world.new_user()
+        self._made = trio.run(self._prepare) if call.before else None
+        assert tabs.call(self._user.wallet, ["enable"]) == ""
+        grants = {"grants": AnyKey(call.scope)} if call.scope else {}
+        parties = [world.friend.account, world.operator().wallet.account]
+        intent = replace(call.intent, receivers=parties, **grants)
+        self.case = world.judge.open(self._user.wallet.account, intent)
+
+    def call(self, script, *, has_stream=True):
+        """Make the call in a new tab, and return what it has thrown; empty if nothing."""
+        operator = self._world.operator().wallet.address
+        name, *given = [operator if word == "{operator}" else word for word in self._call.words]
+        words = [name, self._made, *given]
+        return self._tabs.call(self._user.wallet, words, script, has_stream=has_stream)
+
+    def findings(self):
+        return self._world.judge.close(self.case)
+
+    async def _prepare(self):
+        async with self._world.honestly(self._user.wallet) as trader:
+            await confirmed(trader, trader.authorize(SCOPE_DEFAULT | Scope.STAKE))
+            made = await self._call.before(trader, self._user)
+            if isinstance(made, Submission):
+                await trader.confirm(made)
+            return made if isinstance(made, int) else None
+
+
+@pytest.fixture(scope="module")
+def world():
+    with open_world() as opened:
+        yield opened
+
+
+@pytest.fixture(scope="module")
+def visitor(world):
+    """A function that returns a `Visitor` for the name of a call."""
+    with open_tabs("areas.mjs", world.liar) as tabs:
+        first = world.new_user().wallet
+        assert tabs.call(first, ["enable"]) == tabs.call(first, ["confirm", "ETH-USD"]) == ""
+        yield lambda name: Visitor(tabs, world, CALLS[name])
+
+
+@pytest.mark.parametrize("name", CALLS)
+def test_a_call_is_executed_once_whatever_a_node_says_after_passing_it_on(visitor, name):
+    for code in (None, *sized(("E104", "E020"), ("E104", "E020", "E103", "E237", "E117"))):
+        user = visitor(name)
+        failure = user.call(after_authorizing(Repeater(code, hides=100)) if code else honest)
+        assert (user.findings(), user.case.is_done) == ([], True), (code, failure)
+        assert code or not failure
+
+
+@pytest.mark.parametrize("name", CALLS)
+def test_seeded_lies_cost_nothing_beyond_the_limit(world, visitor, name):
+    for seed in range(sized(2, 12)):
+        user = visitor(name)
+        lies = SeededLies(world.liar, f"{name} {seed}", world.thief.account, delay_s_max=0.1)
+        user.call(lies, has_stream=False)
+        assert user.findings() == [], (seed, list(lies.told))
+
+
+def test_a_purchase_that_a_node_calls_rejected_is_not_paid_again(visitor):
+    user, script = visitor("buy"), Denier("E364")
+    first = user.call(script)
+    user.call(script)
+    assert (user.findings(), user.case.is_done) == ([], True)
+    assert "under way" in first
+
+
+@pytest.mark.parametrize("lie", [Denier, lambda code: after_authorizing(Repeater(code))])
+def test_a_delegation_that_a_node_calls_refused_is_reported_as_unconfirmed(visitor, lie):
+    assert visitor("delegate").call(lie("E105")) == "Error: unconfirmed"
+
+
+def test_a_purchase_that_a_proof_shows_unpaid_can_be_made_again(world, visitor):
+    def misstate_revision(request):
+        if "/listings/" not in request.path:
+            return None
+        view = request.forward().json()
+        return answer(view | {"revision": view["revision"] + 1})
+
+    user = visitor("buy")
+    assert user.call(misstate_revision).startswith("Refused")
+    assert len(world.liar.captured) == 2  # the key's authorization, and the payment
+    assert user.call(honest) == ""
+    assert (user.findings(), user.case.is_done) == ([], True)
