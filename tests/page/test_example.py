@@ -81,4 +81,4 @@ def test_the_example_places_an_order_with_the_packed_package(cluster, tmp_path):
 def test_the_client_outlasts_nodes_that_fail_or_lie(cluster):
     arguments = "--test", "--test-reporter=tap", "protocol/test/live/faults.ts"
     said = run("node", *arguments, **surroundings(cluster, funded(cluster.layout)))
-    assert "# pass 15\n" in said
+    assert "# pass 14\n" in said

@@ -2,12 +2,12 @@
 
 import { addressBytes } from "../actions.ts";
 import type { Api } from "../api.ts";
-import { authorization, authorizeMessage, NS_PER_MS, SCOPE } from "../authorization.ts";
+import { authorization, authorizeMessage, SCOPE } from "../authorization.ts";
 import { unhex } from "../codec.ts";
 import { Courier, inDoubt } from "../courier.ts";
 import type { Network } from "../network.ts";
 import type { Receipt } from "../receipts.ts";
-import { misbehaved, nullIfAbsent, Refused } from "../refused.ts";
+import { nullIfAbsent, Refused } from "../refused.ts";
 import type { Eip1193, Grant } from "../trader.ts";
 import type { AccountView, Status } from "../views.ts";
 import { type ProvenAccount, type ProvenKey, provenAccount } from "./accounts.ts";
@@ -33,7 +33,7 @@ export class Granting {
   async authorize(wallet: Eip1193, grant: Grant): Promise<Receipt> {
     const { scope = SCOPE.trade | SCOPE.chat, days = GRANT_DAYS } = grant;
     const [network, status] = [this.#network, this.#api.get<Status>("/v1/status")];
-    const [sequence, { time_ms }] = await Promise.all([this.#nextSequence(), status]);
+    const [sequence, { time_ms }] = await Promise.all([this.#nextSequence(scope), status]);
     const permission = {
       chainId: network.chainId,
       network: network.idBytes,
@@ -46,7 +46,7 @@ export class Granting {
     const params = [this.#account, JSON.stringify(authorizeMessage(permission))];
     const signature = await wallet.request({ method: "eth_signTypedData_v4", params });
     const wire = authorization(permission, String(signature));
-    network.records.put(this.#sequenceName, `${sequence}`);
+    if (sequence > this.#signedSequence) network.records.put(this.#sequenceName, `${sequence}`);
     if (!scope) network.records.put(this.#revokedName, true);
     const courier = new Courier(this.#api, network.idBytes);
     const receipt = await courier.deliver(wire);
@@ -70,19 +70,18 @@ export class Granting {
     return key && isCurrent ? { ...key, height, free } : null;
   }
 
-  /** One above all that were signed here, too: a node may hold one of those back for later. */
-  async #nextSequence(): Promise<bigint> {
+  /**
+   * The one after the proven sequence. A node can hold an authorization back, so a revocation goes
+   * above all that were signed here. A grant that skipped any could undo one from another machine.
+   */
+  async #nextSequence(scope: number): Promise<bigint> {
     const path = `/v1/accounts/${this.#account}`;
     const view = await this.#api.get<AccountView>(path).catch(nullIfAbsent);
     if (!view) throw noDeposit();
-    const told = `${view.authorization_sequence}`; // a large one comes as text
-    const last = /^(-1|\d+)$/.test(told) ? BigInt(told) : null;
-    // Validators take no sequence from the future, so until then no key could be revoked.
-    const isFuture = last !== null && last > BigInt(Date.now()) * NS_PER_MS;
-    if (last === null || (isFuture && last !== (await this.#prove()).sequence)) {
-      throw misbehaved(this.#api.node, "a sequence of authorizations that is too high");
-    }
-    return (last > this.#signedSequence ? last : this.#signedSequence) + 1n;
+    const signed = this.#signedSequence;
+    if (`${view.authorization_sequence}` === "-1" && signed < 0n) return 0n; // void if that is false
+    const { sequence } = await this.#prove();
+    return (scope || sequence > signed ? sequence : signed) + 1n;
   }
 
   async #proveRevoked(envelope: string): Promise<void> {

@@ -151,33 +151,23 @@ test("a lone node that takes an order and calls its nonce used gets no second on
   assert.equal(await timesPlaced(one.wires), 1);
 });
 
-test("no node can have the owner sign away all later authorizations", async (context) => {
-  const { one, trader } = await relayed(context);
-  const untouched = { request: async () => assert.fail("the wallet was asked") };
-  for (const authorization_sequence of [
-    "9223372036854775806",
-    `${Date.now() + 2 * 86_400_000}000000`,
-  ]) {
-    one.meddle = changing<object>(`/v1/accounts/${trader.account}`, (view) => ({
-      ...view,
-      authorization_sequence,
-    }));
-    await assert.rejects(trader.authorize(untouched), { code: "E443" });
-  }
-});
-
-test("a key is authorized and revoked after a sequence that no number can hold", async (context) => {
+test("no node chooses the sequence of a grant or a revocation", async (context) => {
   const { one, api } = await relayed(context);
   const other = await outcry.Trader.connect(api, network, wallet.address, outcry.newSecret());
-  one.meddle = changing<object>(`/v1/accounts/${other.account}`, (view) => ({
-    ...view,
-    authorization_sequence: `${Date.now()}000000`,
-  }));
-  await other.authorize(wallet);
-  one.meddle = (_, pass) => pass();
-  assert.equal(await other.isAuthorized(), true);
-  await other.authorize(wallet, { scope: 0 });
-  assert.equal(await other.isAuthorized(), false);
+  const path = `/v1/accounts/${other.account}`;
+  const sequence = async () =>
+    Number((await api.get<{ authorization_sequence: number }>(path)).authorization_sequence);
+  const before = await sequence();
+  for (const [authorization_sequence, scope] of [
+    ["9223372036854775806", 1],
+    [`${Date.now()}000000`, 0],
+  ] as const) {
+    one.meddle = changing<object>(path, (view) => ({ ...view, authorization_sequence }));
+    await other.authorize(wallet, { scope });
+    one.meddle = (_, pass) => pass();
+    assert.equal(await other.isAuthorized(), scope > 0);
+  }
+  assert.equal(await sequence(), before + 2);
 });
 
 test("a receipt that is not signed leaves the order in doubt", async (context) => {
