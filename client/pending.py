@@ -173,8 +173,10 @@ class PendingTransactions:
             raise
         finally:
             self._settled = outer
-            for record in settled.values():
-                finish(record)
+            with ExitStack() as locks:
+                for record in settled.values():
+                    locks.callback(self.release, record)
+                    finish(record)
 
     def end_of(self, tx: bytes) -> None:
         """Delete the record of the transaction with this hash, which has succeeded."""

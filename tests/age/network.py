@@ -3,6 +3,7 @@
 import shutil
 import time
 from contextlib import ExitStack, contextmanager
+from functools import partial
 from unittest.mock import patch
 
 import psutil
@@ -30,6 +31,7 @@ from outcry.testing import local_node
 from outcry.testing._validator import open_validator
 from tests.age import counting
 from tests.age.routes import GET_ROUTES, PROVEN_PATHS, route_counts
+from tests.client.terms.trusting import accept_any
 from tests.features.crosschain.service.sides import ManualSolver, ManualSwap
 from tests.features.marketplace.catalog.stall import Stall, bundle, cid, picture
 from tests.features.outcomes.local import operator_wallet, send, terms_from_now
@@ -188,7 +190,8 @@ def open_network(folder):
     with local_node(folder) as local, ExitStack() as stack:
         local.set_price("BTC", 60_000)
         wallets = [local.wallet(USD=100_000, XOM=100_000) for _ in range(2)]
-        traders = [stack.enter_context(Trader.connect(local.url, wallet)) for wallet in wallets]
+        connect = partial(Trader.connect, local.url, approve_terms=accept_any)
+        traders = [stack.enter_context(connect(wallet)) for wallet in wallets]
         for trader in traders:
             trader.confirm(trader.authorize())
         # Chat and files need a key that is valid by the machine's clock.

@@ -13,6 +13,7 @@ from outcry.node.keys import load_keys
 from outcry.primitives.notes.development import development_keys
 from outcry.settlement import Deployer, dev_key
 from outcry.settlement.evm import local_chain
+from tests.cli.test_moving import wait_until_final
 from tests.client.single_node import STAKING, running_validator
 
 pytestmark = [pytest.mark.cluster, pytest.mark.long]
@@ -61,6 +62,7 @@ def test_a_move_names_the_commands_that_free_shares_and_pledges(networks, outcry
 
     genesis = new.config.with_name("genesis.json")
     run(f"vote move {new.url} --genesis {genesis} --wallet operator.json")
+    wait_until_final(old)
     assert "not moved: 100 USD are lent. To free that: outcry lend redeem all" in run("move --yes")
     staying = run("move --yes --json")["staying"]
     assert staying[1]["what"] == "position 1 holds 1 BTC"
