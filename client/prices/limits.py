@@ -226,9 +226,11 @@ class Limits:
         if (order := _market_order(action)) is None:
             return action
         grid = self._grid(order.market)
+        if grid.is_perpetual and isinstance(order, Reduce):
+            return action  # the exchange keeps it within 5% of its own mark, which is newer
         trusted = await self.trusted_price(order.market)
-        if grid.is_perpetual and (isinstance(order, Reduce) if not trusted else not trusted.price):
-            return action  # the exchange keeps it within 5% of the mark, or refuses it
+        if grid.is_perpetual and trusted is not None and not trusted.price:
+            return action  # without a mark, the exchange refuses it
         if trusted is not None and trusted.price:
             _check_exits(action, grid, trusted.price)
         order = replace(order, price=await self._limit(grid, order.side, trusted))

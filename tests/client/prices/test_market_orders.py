@@ -62,7 +62,8 @@ def test_an_order_inside_another_action_gets_its_limit(scene):
     order = trader.order(PERPETUAL, "buy", "0.1")
     sent = trader.perpetuals.place(trader.bracket(trader.timed(order, 60), stop_loss=2_000), 5)
     assert limit_of(trader, sent) == "3150"
-    assert limit_of(trader, trader.perpetuals.close_position(PERPETUAL)) == "2850"
+    scene.offer("buy", "1", "2990", PERPETUAL)
+    trader.confirm(trader.perpetuals.close_position(PERPETUAL))
 
 
 def test_an_isolated_order_that_fills_nothing_is_reported(scene):
