@@ -63,6 +63,7 @@ async function inTab(calls, told) {
   navigate(told);
   const load = (path) => import(`${SOURCES}${path}?tab=${tab}`);
   const { api, network, stream } = await load("app/connection.ts");
+  api.add = () => {}; // the liar stays the only node, although its directory names the honest one
   try {
     const provider = providerOf(told, network.chainId);
     await (await load("account/connecting.ts")).connect({ id: "test", provider });
