@@ -18,7 +18,7 @@ def away(monkeypatch):
 @pytest.mark.long
 def test_nobody_is_told_to_repeat_what_was_executed(trade, make_wallet, away):
     wallet = make_wallet("heidi")
-    away("authorize")
+    away("authorize_if_new")
     told = trade("wallet", "deposit", "USD", "100", "--wallet", wallet)
     assert "credited" in told.out
     assert "outcry wallet authorize" in told.err

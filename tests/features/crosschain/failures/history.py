@@ -209,7 +209,7 @@ class History:
 
     def _intercept(self, patch):
         """Give the programs the node's clock, and show their effects to the acting side."""
-        store, batch, authorize, call = SwapJournal._store, Trader.batch, Trader.authorize, Rpc.call
+        store, batch, authorize, call = SwapJournal._store, Trader.batch, Trader._grant, Rpc.call
 
         def stored(journal, entry, is_expected):
             before = journal.read(entry.terms)
@@ -251,5 +251,5 @@ class History:
         patch.setattr(runner, "ANSWER_S", WAIT_S)
         patch.setattr(SwapJournal, "_store", stored)
         patch.setattr(Trader, "batch", batched)
-        patch.setattr(Trader, "authorize", authorized)
+        patch.setattr(Trader, "_grant", authorized)
         patch.setattr(Rpc, "call", called)
