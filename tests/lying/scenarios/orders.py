@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from outcry.client import Trader
+from outcry.client import Trader, Wallet
 from outcry.exchange.types.actions import Commit, Place, Reveal, Trigger
 from tests.lying.judge import Intent
 from tests.lying.scenario import Scenario, both, confirmed
@@ -20,18 +20,19 @@ async def rest(trader: Trader, _user: User) -> int:
 
 
 async def get_offer(trader: Trader, user: User) -> int:
-    async with user.world.honestly(user.world.friend) as friend:
-        await confirmed(
-            friend, friend.offer("XOM-USD", "sell", 100, 1, trader.address, good_for_s=60)
-        )
-    return (await trader.offers())[0].offer
+    return await _offered(trader, user, user.world.friend, price=1)
 
 
 async def get_ruinous_offer(trader: Trader, user: User) -> int:
-    async with user.world.honestly(user.world.thief) as thief:
-        await confirmed(
-            thief, thief.offer("XOM-USD", "sell", 100, 2, trader.address, good_for_s=60)
-        )
+    return await _offered(trader, user, user.world.thief, price=2)
+
+
+async def _offered(trader: Trader, user: User, by: Wallet, price: int) -> int:
+    """The clock stands still, so an earlier offer has to make room."""
+    async with user.world.honestly(by) as other:
+        await other.wait_executed(await other.cancel("XOM-USD", "offer"))
+        terms = "XOM-USD", "sell", 100, price, trader.address
+        await confirmed(other, other.offer(*terms, good_for_s=60, client_id="offer"))
     return (await trader.offers())[0].offer
 
 
