@@ -44,9 +44,9 @@ class Hedge:
             return None
         if self._is_sale:
             return replace(
-                quote.action, give=quote.given, get=ceil(quote.given * price * (1 - loss))
+                quote.bounds, give=quote.given, get=ceil(quote.given * price * (1 - loss))
             )
-        return replace(quote.action, give=floor(quote.got * price * (1 + loss)), get=quote.got)
+        return replace(quote.bounds, give=floor(quote.got * price * (1 + loss)), get=quote.got)
 
     async def trade(self, conversion: Convert) -> Fraction:
         """Send the conversion, and return the gain at its price, as a part of the swap's units.
