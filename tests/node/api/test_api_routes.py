@@ -131,7 +131,7 @@ def test_own_trades_tell_the_role(api, client):
         assert [item["role"] for item in read(client, path)["trades"]] == [role]
 
 
-def test_the_parts_of_each_rollup_block_hash_to_its_state_root(api, client):
+def test_the_parts_of_each_rollup_block_hash_to_its_state_root(client):
     network = bytes.fromhex(read(client, "/v1/status")["network"].removeprefix("0x"))
     rollups = read(client, "/v1/rollups")["rollups"]
     assert rollups
