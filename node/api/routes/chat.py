@@ -4,6 +4,7 @@ from collections.abc import Iterable
 from typing import Annotated, Final
 
 import msgspec
+import trio
 
 from outcry.answers.chat import (
     AllSaid,
@@ -18,6 +19,7 @@ from outcry.answers.parameters import GivenCid, GivenHex, GivenHex32, GivenNumbe
 from outcry.answers.queries import Nothing
 from outcry.chat import PAGE_MESSAGES_MAX, ChatService, KeptMessage, Message, Sealed, wire_of
 from outcry.chat.bodies import described
+from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.refusals import refusal_of
 from outcry.node.api.route import JSON, Call, Route
 from outcry.node.api.texts import cid_bytes, hexed, moment, unhexed
@@ -27,6 +29,8 @@ from outcry.primitives.ipfs.cid import to_text
 MESSAGES: Final = 50
 POSTS_ITEMS_MAX: Final = 32  # more in one request: refused with E401
 POST_BYTES_MAX: Final = 300_000  # a larger body: E413
+OPENING_S_MAX: Final = 5.0  # a new room that takes longer to open: E806
+_LOOK_S: Final = 0.01
 
 
 class MessagesQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -70,16 +74,27 @@ def message_views(kept: Iterable[KeptMessage]) -> list[MessageView]:
     ]
 
 
+async def _wait_open(node: NodeInterface, room: str) -> None:
+    """Wait for a room that the chain has already, since the chat follows blocks by itself."""
+    if room in node.chat.rooms or all(f"#{one.name}" != room for one in node.exchange.rooms()):
+        return
+    with trio.move_on_after(OPENING_S_MAX):
+        while room not in node.chat.rooms:
+            await trio.sleep(_LOOK_S)
+
+
 async def list_messages(call: Call[MessagesQuery, Nothing]) -> Messages:
     """A page of a room's messages. Errors: `UnknownRoom`, `UnknownCursor`."""
     query = call.parameters
     before = None if query.before is None else cid_bytes(query.before)
+    await _wait_open(call.node, query.room)
     return await call.services.read(read_room, call.node.chat, query.room, query.limit, before)
 
 
 async def list_decisions(call: Call[RoomQuery, Nothing]) -> Decisions:
     """A room's moderation decisions. Errors: `UnknownRoom`."""
     room = call.parameters.room
+    await _wait_open(call.node, room)
     kept = await call.services.read(call.node.chat.decisions, room)
     return Decisions(room, message_views(kept))
 

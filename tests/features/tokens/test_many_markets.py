@@ -84,6 +84,7 @@ def test_a_node_prices_and_trades_a_hundred_listed_markets(tmp_path, counted, ou
             with Trader.connect(node.url, node.wallet(USD=1_000)) as trader:
                 trader.confirm(trader.authorize())
                 trader.confirm(trader.perpetuals.add_margin("USD", 500))
+                trader.accept_terms(symbol)
                 trader.confirm(getattr(trader, side)(symbol, 1, 1_000))
                 positions, oracle = trader.perpetuals.margin().positions, trader.perpetuals.oracle()
         assert len(positions) == 1

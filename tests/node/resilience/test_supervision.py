@@ -1,6 +1,7 @@
 """Nothing outside the state machine stops a node from recording blocks."""
 
 import threading
+import time
 from contextlib import contextmanager
 
 import httpx
@@ -135,3 +136,17 @@ async def test_a_failed_task_starts_again_after_bounded_pauses(autojump_clock): 
 def test_a_fault_of_the_machine_or_its_settings_still_ends_the_node(fault):
     with pytest.raises(ExceptionGroup), Supervisor().containing("chat"):
         raise ExceptionGroup("of a nursery", [ValueError(), ExceptionGroup("inner", [fault])])
+
+
+def test_a_room_takes_messages_once_it_is_confirmed_while_the_chat_is_slow(monkeypatch):
+    set_rooms = ChatService.set_rooms
+
+    def slowly(chat, names):
+        time.sleep(0.5)
+        set_rooms(chat, names)
+
+    with trading_node() as (_, trader):
+        monkeypatch.setattr(ChatService, "set_rooms", slowly)
+        trader.confirm(trader.set_room("lounge"))
+        trader.say("#lounge", "hello")
+        assert len(trader.heads("#lounge")) == 1
