@@ -71,7 +71,7 @@ class Withdrawing(Owner):
         """Have a withdrawal accepted. If the body raises, its note stays, unless nodes show that it
         has used its nonce and moved no money."""
         notes, wanted = self.wallet.withdrawals, self._purpose(action)
-        left = None if another else notes.left(wanted)
+        left = notes.left(wanted, another=another)
         if left is None:
             await self._is_covered([action])
         note = left or notes.begin(wanted, self._sign_new_withdrawal(action, status))

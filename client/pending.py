@@ -86,12 +86,18 @@ class PendingTransactions:
         """The records, held or not, of the payments whose `wanted` starts with this text."""
         return [one for one in self._all() if one.wanted.startswith(prefix)]
 
-    def left(self, wanted: str) -> PendingTransaction | None:
-        """The oldest record that an earlier call has left behind; it is held from now on."""
+    def left(self, wanted: str, *, another: bool = False) -> PendingTransaction | None:
+        """The oldest record that an earlier call has left behind; it is held from now on.
+
+        If `another` payment is wanted, that record ends instead, so that no later call resumes it.
+        """
         found = [record for record in self._all() if record.wanted == wanted]
         for record in sorted(found, key=lambda one: one.since_ms):
             if record.key not in self._held and self._resume(record):
-                return record
+                if not another:
+                    return record
+                self.end(record)
+                break
         return None
 
     def begin(self, wanted: str, raw: bytes) -> PendingTransaction:

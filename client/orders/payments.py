@@ -167,10 +167,7 @@ class Payments(Outcomes):
     ) -> Submission:
         notes, submitter = self.wallet.withdrawals, self._submitter
         intent = Intent(submitter, tuple(actions), LIFETIME_BLOCKS)
-        left = notes.left(wanted)
-        if left is not None and another:
-            notes.end(left)
-        record = left = None if another else left
+        record = left = notes.left(wanted, another=another)
 
         def note(wire: bytes) -> None:
             nonlocal record

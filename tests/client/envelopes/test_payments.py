@@ -297,3 +297,16 @@ def test_another_payout_fee_does_not_make_a_repetition_withdraw_again(scene):
     scene.liar.script = honest
     withdraw(scene, fee=0)
     assert (dollars_left(scene), scene.notes()) == (900, [])
+
+
+def test_no_later_withdrawal_resumes_the_one_that_another_has_replaced(scene):
+    scene.liar.script = denying("E105", forwards=True)
+    with pytest.raises(RefusedByNode):
+        withdraw(scene)
+    scene.liar.script = honest
+    with scene.program() as trader:
+        action = trader.withdrawal("USD", 100, scene.payee.account)
+        with trader.withdrawing(action, another=True) as sent:
+            trader.confirm(sent)
+    withdraw(scene)
+    assert dollars_left(scene) == 700
