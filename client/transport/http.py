@@ -12,6 +12,7 @@ import logging
 from collections.abc import AsyncIterator, Callable, Mapping, Sequence
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass, replace
+from functools import lru_cache
 from random import uniform
 from typing import Any, TypeVar
 
@@ -380,7 +381,7 @@ class Nodes:
         try:
             async with self._http.stream(
                 method,
-                endpoint + path,
+                _parsed(endpoint + path),
                 params=parameters,
                 content=content,
                 headers=headers | authorization,
@@ -404,6 +405,12 @@ class Nodes:
         if self.endpoints[0] == endpoint and len(self.endpoints) > 1:
             self.endpoints.append(self.endpoints.pop(0))
             self._failovers += 1
+
+
+@lru_cache
+def _parsed(url: str) -> httpx.URL:
+    """A parsed address. Every order goes to the same one, and parsing costs more than signing."""
+    return httpx.URL(url)
 
 
 async def bounded(response: httpx.Response, endpoint: str) -> Answer:
