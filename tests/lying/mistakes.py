@@ -44,7 +44,7 @@ MISTAKES = {
         "buy", "once", Submitter._sign_for, "if intent.nonce is None:", "if True:"
     ),
     "repeated-payment-not-resumed": Mistake(
-        "pay", "once", Payments._begin_or_resume, "left = notes.left(wanted)", "left = None"
+        "pay", "once", Payments._begin_or_resume, "notes.left(wanted, another=another)", "None"
     ),
     "later-terms-trusted": Mistake(
         "buy (later market)",
