@@ -53,10 +53,8 @@ class Withdrawing(Owner):
 
     def _purpose(self, action: Withdraw) -> str:
         """What tells the notes of this withdrawal from all others."""
-        notes, prefix = (
-            self.wallet.withdrawals,
-            f"withdraw {self.network.hex()} {self.address.hex()} ",
-        )
+        notes = self.wallet.withdrawals
+        prefix = f"withdraw {self.network.hex()} {self.address.hex()} "
         for note in notes.starting_with(prefix):
             noted = _decoded(note.signed[0])
             is_same = (noted.token, noted.amount, noted.receiver) == self._as_asked(action)

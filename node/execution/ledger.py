@@ -6,7 +6,7 @@ and all that it did are recorded by a thread, while the next blocks are executed
 one transaction. Only after that do subscribers hear of a block, and are its state root and its
 rollup block signed. What a block does is in `node.execution.executor`; here is the waiting.
 
-Whoever hears of blocks is contained by `node.supervision`: its failure costs no block.
+Subscribers run under `node.supervision`, so a failure in one does not stop blocks being recorded.
 """
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence

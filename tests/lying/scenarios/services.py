@@ -39,7 +39,7 @@ async def lease(trader: Trader, user: User) -> str:
 
 
 def downloads(user: User) -> Intent:
-    """The credit is bought from the node that is asked, whoever that says its operator is."""
+    """Download credit is paid to the account that the node names as its operator."""
     sellers = [user.world.operator().wallet.account, user.world.thief.account]
     return Intent({BuyDownloads: 1}, {"XOM": 1, "USD": 1}, 1, sellers)
 
