@@ -39,7 +39,7 @@ def main() -> int:
     results = []
     with MISTAKES[given.plant].planted() if given.plant else nullcontext(), Search() as search:
         if given.honest:
-            chosen.sort(key=lambda one: one.needs_vault)
+            chosen.sort(key=lambda one: one.world_kind)
             played = (search.play(one, None) for one in chosen)
         else:
             played = search.run(chosen, given.seed, range(given.first, given.first + given.calls))

@@ -12,7 +12,7 @@ import sys
 import tempfile
 import traceback
 from collections.abc import Awaitable, Callable, Collection, Iterator
-from contextlib import ExitStack, redirect_stderr, redirect_stdout
+from contextlib import AbstractContextManager, ExitStack, redirect_stderr, redirect_stdout
 from dataclasses import KW_ONLY, dataclass, field
 from functools import cache
 from typing import Any
@@ -56,6 +56,7 @@ class Scenario:
     is_proved  whether the program vouches for a success, rather than passing on a node's word
     is_resumed whether the user may give it again after an error, and still means it only once
     may_fail   whether it may be refused even through an honest node
+    opens      runs its world, if that is not the usual one
     weight     how often it is drawn, compared with others
     """
 
@@ -74,7 +75,13 @@ class Scenario:
     may_fail: bool = False
     needs_vault: bool = False
     is_operator: bool = False
+    opens: Callable[[], AbstractContextManager[World]] | None = None
     weight: float = 1
+
+    @property
+    def world_kind(self) -> tuple[bool, str]:
+        """Scenarios with the same kind share a world."""
+        return self.needs_vault, self.opens.__name__ if self.opens else ""
 
     @property
     def is_command(self) -> bool:
@@ -195,6 +202,7 @@ def _run_command(line: str, user: User) -> Ending:
         "OUTCRY_WALLET": str(user.folder / "wallet.json"),
         "OUTCRY_PASSPHRASE": PASSPHRASE,
         **({"OUTCRY_EVM": world.node.evm} if world.node.evm else {}),
+        **world.variables,
     }
     with ExitStack() as stack:
         stack.callback(structlog.configure, **structlog.get_config())

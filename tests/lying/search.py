@@ -69,6 +69,7 @@ class Search:
     def __init__(self) -> None:
         self._stack = ExitStack()
         self._world: World | None = None
+        self._kind: tuple[bool, str] | None = None
         self._calls = 0
         self._rehearsals: dict[str, Rehearsal] = {}
 
@@ -83,7 +84,7 @@ class Search:
     ) -> Iterator[Result]:
         """Yield the results of the calls with these numbers, scenario by scenario."""
         calls = [(draw(scenarios, seed, number), number) for number in numbers]
-        for scenario, number in sorted(calls, key=lambda it: (it[0].needs_vault, it[0].title)):
+        for scenario, number in sorted(calls, key=lambda it: (it[0].world_kind, it[0].title)):
             yield self.play(scenario, seed, number)
 
     def play(self, scenario: Scenario, seed: int | None, number: int = 0) -> Result:
@@ -115,11 +116,11 @@ class Search:
 
     def world_for(self, scenario: Scenario) -> World:
         """Return the present world, or a new one if that is old or of the wrong kind."""
-        is_right = self._world is not None and bool(self._world.node.evm) == scenario.needs_vault
-        if not is_right or self._calls >= CALLS_PER_WORLD_MAX:
+        if self._kind != scenario.world_kind or self._calls >= CALLS_PER_WORLD_MAX:
             self._stack.close()
-            self._world = self._stack.enter_context(open_world(vault=scenario.needs_vault))
-            self._calls, self._rehearsals = 0, {}
+            opening = scenario.opens() if scenario.opens else open_world(vault=scenario.needs_vault)
+            self._world = self._stack.enter_context(opening)
+            self._kind, self._calls, self._rehearsals = scenario.world_kind, 0, {}
         return self._world
 
     def _intent(self, scenario: Scenario, user: User) -> Intent:

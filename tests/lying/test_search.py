@@ -42,7 +42,7 @@ def test_a_sample_of_all_calls_costs_no_more_than_was_meant():
 @pytest.mark.full
 def test_each_scenario_works_through_an_honest_node():
     with Search() as search:
-        ordered = sorted(SCENARIOS, key=lambda one: one.needs_vault)
+        ordered = sorted(SCENARIOS, key=lambda one: one.world_kind)
         results = [search.play(one, None) for one in ordered]
     assert [(one.scenario.title, one.findings) for one in results if one.findings] == []
     failed = [one for one in results if one.ending.word != DONE and not one.scenario.may_fail]

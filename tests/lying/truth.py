@@ -72,6 +72,8 @@ class Truth:
     def __init__(self, node: LocalNode) -> None:
         self.node = node
         self.exchange: Exchange = node._validator.node.exchange
+        self.elsewhere: Callable[[bytes], dict[str, Fraction]] = lambda _: {}
+        """An owner's free tokens in other ledgers and on other chains, by symbol."""
         # By owner and transaction: its actions by position.
         self._executed: dict[bytes, dict[bytes, dict[int, Any]]] = {}
 
@@ -101,8 +103,11 @@ class Truth:
         """Return what an owner has, once the exchange has taken all that the vault has for it."""
         self.node.wait_for_vault()
         found = self.read(lambda exchange: _standing(exchange, owner))
+        elsewhere = self.elsewhere(owner)
         if self.node.evm:
             found.held[ON_CHAIN] = found.free[ON_CHAIN] = self._dollars_on_chain(owner)
+        for counts in found.held, found.free:
+            counts.update(elsewhere)
         return found
 
     def _dollars_on_chain(self, owner: bytes) -> Fraction:

@@ -76,6 +76,8 @@ class World:
     def __init__(self, liar: LyingNode, judge: Judge, folder: Path) -> None:
         self.node, self.liar, self.judge, self.folder = liar.node, liar, judge, folder
         self.network = liar.network
+        self.variables: dict[str, str] = {}
+        """Further environment variables of commands."""
         self._numbers = count(1)
         self._funded: list[Wallet] = []
         self._shared: dict[object, Any] = {}
