@@ -11,6 +11,7 @@ from outcry.node.api.refusals import status_of
 from outcry.primitives.faults import RemoteFault
 
 GENESIS: Final = "/v1/genesis"
+SPENDS: Final = "/v1/pool/spends"  # takes a proof, which the node relays from its own account
 STREAM: Final = "/v1/stream"
 PUSH: Final = "PUSH"
 """The method of a `Request` that stands for a message which the node pushes on a stream."""
