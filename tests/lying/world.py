@@ -37,7 +37,7 @@ FORTUNE: Final = {"USD": 10**10, "XOM": 10**9, "ETH": 10**6, "BTC": 10**5}
 USERS_PER_BLOCK: Final = 16
 PASSPHRASE: Final = "secret"
 
-_MARKETS: Final = ("DARK", "AUCTION:auction=4000,reveal=2000,bond=1000")
+MARKETS: Final = ("DARK", "AUCTION:auction=4000,reveal=2000,bond=1000")
 _EVERYTHING: Final = SCOPE_DEFAULT | Scope.STAKE
 
 
@@ -146,11 +146,18 @@ def open_world(*, vault: bool = False) -> Iterator[World]:
     """Run a world in virtual time. One with a `vault` has only dollars, and empty books."""
     with ExitStack() as stack:
         folder = Path(stack.enter_context(TemporaryDirectory(prefix="outcry-")))
-        node = stack.enter_context(local_node(folder / "network", markets=_MARKETS, vault=vault))
+        node = stack.enter_context(local_node(folder / "network", markets=MARKETS, vault=vault))
+        yield stack.enter_context(world_around(node, folder))
+
+
+@contextmanager
+def world_around(node: LocalNode, folder: Path, kind: type[World] = World) -> Iterator[World]:
+    """Run a world of some `kind` in front of a running node."""
+    with ExitStack() as stack:
         # Every state is signed, so no proof waits for ten empty blocks.
         stack.enter_context(patch.object(CheckpointSchedule, "wants_checkpoint", lambda *_: True))
         liar = stack.enter_context(LyingNode(node))
-        world = World(liar, stack.enter_context(Judge(liar)), folder)
+        world = kind(liar, stack.enter_context(Judge(liar)), folder)
         stack.enter_context(VirtualTime(liar))
         trio.run(world.populate)
         yield world
