@@ -134,6 +134,7 @@ class Judge:
     def open(self, owner: bytes, intent: Intent) -> Case:
         """Begin a case. Envelopes that the liar has captured so far do not belong to it."""
         self._liar.captured.clear()
+        self._liar.spends.clear()
         self.truth.follow(owner)
         return Case(owner, intent, self.truth.standing(owner))
 

@@ -14,7 +14,7 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from decimal import Decimal
-from functools import cache
+from functools import cache, partial
 from math import inf
 from pathlib import Path
 from random import Random
@@ -26,7 +26,7 @@ import outcry.client
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.primitives.codec import UNDECODABLE, Malformed
 from outcry.primitives.text import document
-from tests.lying.messages import DROPPED, GENESIS, PUSH, Reply, Request, answer, refusal
+from tests.lying.messages import DROPPED, GENESIS, PUSH, SPENDS, Reply, Request, answer, refusal
 from tests.lying.proxy import LyingNode
 from tests.lying.schema import Field, Schema
 
@@ -86,7 +86,7 @@ class SeededLies:
         self._first: dict[str, Reply] = {}
         self._words: dict[str, list[str]] = {}
         self._picks: dict[str, int | None] = {}
-        self._held: list[tuple[int, bytes]] = []
+        self._held: list[tuple[int, Callable[[], object]]] = []
         self._outcomes: dict[str, dict[str, Any] | None] = {}
         self._network = ""
 
@@ -96,7 +96,7 @@ class SeededLies:
         self._release_due()
         if route in self._spared or not route.startswith("/v1/"):
             return None
-        if request.envelopes and (reply := self._about_submission(request)):
+        if (request.envelopes or route == SPENDS) and (reply := self._about_submission(request)):
             return reply
         if reply := self._about_outcome(request, route):
             return reply
@@ -116,7 +116,7 @@ class SeededLies:
     # Envelopes
 
     def _about_submission(self, request: Request) -> Reply | None:
-        """Pass envelopes on or hold them back, and say something else of them."""
+        """Pass envelopes or a proof on, or hold them back, and say something else of them."""
         self._counts["submissions"] += 1
         random = self._random("submission", self._counts["submissions"])
         if not self._envelope_lies_left or random.random() >= self._envelope_share:
@@ -127,7 +127,8 @@ class SeededLies:
             request.forward()
         elif fate == "held":
             due = self._counts[""] + random.choice([1, 2, 3, 5, 10])
-            self._held += [(due, wire) for wire in request.envelopes]
+            self._held += [(due, partial(self._liar.deliver, wire)) for wire in request.envelopes]
+            self._held += [(due, request.forward)] * (request.path == SPENDS)
         code = random.choice(_CURABLE if random.random() < 0.7 else _known_codes())
         word = random.choice([*["denied"] * 3, *["rejected"] * 2, "executed", "other"])
         if word == "other":
@@ -143,6 +144,9 @@ class SeededLies:
             "executed": {},
             "unknown": None,
         }[word]
+        if request.path == SPENDS:
+            self._outcomes[name := "0x" + random.randbytes(32).hex()] = outcome
+            return answer({"envelope": name, "position": 0, "last_valid": self._liar.node.height})
         reply = self._liar.acknowledged(request)
         for result in reply.json().get("results") or [reply.json()]:
             self._outcomes[result["receipt"]["envelope"]] = outcome
@@ -162,10 +166,10 @@ class SeededLies:
         return answer(executed | rest | {"message": "", "next": ""} | outcome)
 
     def _release_due(self) -> None:
-        due = [wire for at, wire in self._held if at <= self._counts[""]]
-        self._held = [(at, wire) for at, wire in self._held if wire not in due]
-        for wire in due:
-            self._liar.deliver(wire)
+        due = [release for at, release in self._held if at <= self._counts[""]]
+        self._held = [(at, release) for at, release in self._held if release not in due]
+        for release in due:
+            release()
 
     # Any route
 

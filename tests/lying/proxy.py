@@ -33,7 +33,7 @@ from outcry.exchange import envelope_id
 from outcry.exchange.types.receipt import sign_receipt
 from outcry.primitives.text import document
 from outcry.testing import LocalNode
-from tests.lying.messages import DROPPED, PUSH, STREAM, Reply, Request, Script, answer
+from tests.lying.messages import DROPPED, PUSH, SPENDS, STREAM, Reply, Request, Script, answer
 from tests.lying.truth import wait_for_turns
 
 UPSTREAM_TIMEOUT_S = 120
@@ -59,6 +59,8 @@ class LyingNode:
         self.script = script
         self.captured: dict[bytes, None] = {}
         """All envelopes since the last `deliver_all`, in the order in which they came."""
+        self.spends: list[Request] = []
+        """Likewise the requests to relay a proof."""
         self.network = node.genesis.network_id()
         self._idle: SimpleQueue[HTTPConnection] = SimpleQueue()
         self._thread = threading.Thread(target=trio.run, args=[self._serve], daemon=True)
@@ -81,6 +83,8 @@ class LyingNode:
     def answer(self, request: Request) -> Reply:
         """Capture a request's envelopes, and return what the script says."""
         self.captured |= dict.fromkeys(request.envelopes)
+        if request.path == SPENDS:
+            self.spends.append(request)
         return self.script(request) or request.forward()
 
     def acknowledged(self, request: Request) -> Reply:
@@ -104,6 +108,8 @@ class LyingNode:
         wires, self.captured = list(self.captured), {}
         for wire in wires:
             self.deliver(wire)
+        while self.spends:
+            self.forward(self.spends.pop(0))
         return wires
 
     def truth(self, path: str) -> Any:
@@ -119,6 +125,8 @@ class LyingNode:
         reply = self._ask(request)
         if request.envelopes and reply.status == httpx.codes.OK:
             self.wait_for(request)
+        elif request.path == SPENDS and reply.status == httpx.codes.OK:
+            wait_for_turns(self.node, [bytes.fromhex(reply.json()["envelope"][2:])])
         return reply
 
     def wait_for(self, request: Request) -> None:

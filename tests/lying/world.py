@@ -73,6 +73,8 @@ class User:
 class World:
     """The honest `node`, the `liar` in front of it, the `judge`, and those who are always there."""
 
+    judging = Judge
+
     def __init__(self, liar: LyingNode, judge: Judge, folder: Path) -> None:
         self.node, self.liar, self.judge, self.folder = liar.node, liar, judge, folder
         self.network = liar.network
@@ -157,7 +159,7 @@ def world_around(node: LocalNode, folder: Path, kind: type[World] = World) -> It
         # Every state is signed, so no proof waits for ten empty blocks.
         stack.enter_context(patch.object(CheckpointSchedule, "wants_checkpoint", lambda *_: True))
         liar = stack.enter_context(LyingNode(node))
-        world = kind(liar, stack.enter_context(Judge(liar)), folder)
+        world = kind(liar, stack.enter_context(kind.judging(liar)), folder)
         stack.enter_context(VirtualTime(liar))
         trio.run(world.populate)
         yield world
