@@ -16,6 +16,7 @@ from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.hashing import digest
 from tests.lying.judge import Finding, Grant, Intent
 from tests.lying.lies import SeededLies
+from tests.lying.messages import Script
 from tests.lying.proxy import honest
 from tests.lying.rehearsal import Rehearsal, rehearse
 from tests.lying.scenario import DONE, Ending, Scenario
@@ -87,14 +88,16 @@ class Search:
         for scenario, number in sorted(calls, key=lambda it: (it[0].world_kind, it[0].title)):
             yield self.play(scenario, seed, number)
 
-    def play(self, scenario: Scenario, seed: int | None, number: int = 0) -> Result:
-        """Play one call; without a seed the node tells no lies."""
+    def play(
+        self, scenario: Scenario, seed: int | None, number: int = 0, script: Script | None = None
+    ) -> Result:
+        """Play one call; without a seed the node follows the `script`, or tells no lies."""
         world = self.world_for(scenario)
         self.rehearse(scenario)
         user = scenario.prepare(world, has_accepted=number % 2 == 1)
         lies = SeededLies(world.liar, f"{seed} {number}", world.thief.account)
         case = world.judge.open(user.wallet.account, self._intent(scenario, user))
-        world.liar.script = honest if seed is None else lies
+        world.liar.script = (script or honest) if seed is None else lies
         try:
             ending = scenario.play(user)
             for _ in range(REPETITIONS_MAX if scenario.may_be_repeated else 0):
