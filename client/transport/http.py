@@ -8,9 +8,8 @@ A busy network takes no orders for a moment, and the same bytes are sent again f
 caller allows.
 """
 
-import logging
 from collections.abc import AsyncIterator, Callable, Mapping, Sequence
-from contextlib import asynccontextmanager, suppress
+from contextlib import aclosing, asynccontextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import lru_cache
 from random import uniform
@@ -32,7 +31,7 @@ from outcry.client.logs import get_logger
 from outcry.client.transport.trust import authorities, reason_of
 from outcry.client.views import Status
 from outcry.primitives.codec import UNDECODABLE
-from outcry.primitives.evm.endpoints import Discreet, shown
+from outcry.primitives.evm.endpoints import shown
 from outcry.primitives.text.mismatch import complaint
 
 log = get_logger(__name__)
@@ -54,6 +53,7 @@ BUSY_JITTER = 0.5  # a part of the pause that is added at random: others wait, t
 NO_ALLOWANCE = frozenset({"E117", "E118"})  # the owner's other work comes first
 BUSY = NO_ALLOWANCE | {"E497", "E498"}  # too much waits to be executed, and this was not taken
 
+_HEADERS = {"User-Agent": "outcry", "Accept-Encoding": "gzip"}
 _SHIELDED = ("/v1/pool", "/v1/loans", "/v1/funds")  # get no token, which would name the owner
 _NOT_READY = "E494"  # the node's own word that it did nothing
 _HISTORY_BEHIND = "E605"
@@ -161,14 +161,12 @@ class Nodes:
         for endpoint in self.endpoints:
             if not endpoint.startswith(("http://", "https://")):
                 raise NodeUnreachable(endpoint, "an address begins with http:// or https://")
-        self._http = httpx.AsyncClient(
-            timeout=httpx.Timeout(ATTEMPT_TIMEOUT_S, connect=CONNECT_TIMEOUT_S),
+        # Without a client around it, which would keep a node's cookies and log keys in addresses.
+        self._transport = httpx.AsyncHTTPTransport(
             limits=httpx.Limits(max_connections=CONNECTIONS_MAX),
             verify=authorities(self.endpoints),
             trust_env=False,
         )
-        self._discreet = Discreet(self.endpoints)
-        logging.getLogger("httpx").addFilter(self._discreet)
         self._attempts = self._failed = self._failovers = 0
         self.tokens: dict[str, str] = {}
         self.busy_s = BUSY_S
@@ -178,8 +176,7 @@ class Nodes:
 
     async def aclose(self) -> None:
         """Close the connections."""
-        logging.getLogger("httpx").removeFilter(self._discreet)
-        await self._http.aclose()
+        await self._transport.aclose()
 
     def statistics(self) -> HttpStatistics:
         return HttpStatistics(self._attempts, self._failed, self._failovers)
@@ -350,14 +347,11 @@ class Nodes:
         It goes to one endpoint, once. Errors: `RefusedByNode`, `NodeUnreachable`, `NodeMisbehaved`.
         """
         self._attempts += 1
-        timeout = httpx.Timeout(STREAM_TIMEOUT_S, connect=CONNECT_TIMEOUT_S)
         endpoint, prefix, rest = url.rpartition("/v1/")
         headers = {**(headers or {}), **self.authorization(endpoint, prefix + rest)}
-        request = self._http.stream(
-            method, url, params=parameters, headers=headers, content=content, timeout=timeout
-        )
+        request = _request(method, url, parameters, headers, content, STREAM_TIMEOUT_S)
         try:
-            async with request as response:
+            async with aclosing(await self._transport.handle_async_request(request)) as response:
                 if not response.is_success:
                     raise _parse_error(response, (await bounded(response, url)).body, url)
                 yield response
@@ -375,18 +369,11 @@ class Nodes:
         silent_s: float = ATTEMPT_TIMEOUT_S,
     ) -> bytes:
         self._attempts += 1
-        timeout = httpx.Timeout(silent_s, connect=min(silent_s, CONNECT_TIMEOUT_S))
-        headers = {} if content is None else {"Content-Type": "application/json"}
         authorization = self.authorization(endpoint, path)
+        headers = authorization | ({} if content is None else {"Content-Type": "application/json"})
         try:
-            async with self._http.stream(
-                method,
-                _parsed(endpoint + path),
-                params=parameters,
-                content=content,
-                headers=headers | authorization,
-                timeout=timeout,
-            ) as response:
+            request = _request(method, endpoint + path, parameters, headers, content, silent_s)
+            async with aclosing(await self._transport.handle_async_request(request)) as response:
                 data = (await bounded(response, endpoint)).body
         except _NOT_SENT as error:
             raise _Lost(reason_of(error), sent=False) from None
@@ -405,6 +392,29 @@ class Nodes:
         if self.endpoints[0] == endpoint and len(self.endpoints) > 1:
             self.endpoints.append(self.endpoints.pop(0))
             self._failovers += 1
+
+
+def _request(
+    method: str,
+    url: str,
+    parameters: Mapping[str, Any] | None,
+    headers: Mapping[str, str],
+    content: bytes | AsyncIterator[bytes] | None,
+    silent_s: float,
+) -> httpx.Request:
+    """A request that fails after `silent_s` without a byte. Errors: `httpx.InvalidURL`."""
+    timeout = httpx.Timeout(silent_s, connect=min(silent_s, CONNECT_TIMEOUT_S))
+    request = httpx.Request(
+        method,
+        address := _parsed(url),
+        params=parameters or None,
+        headers={**_HEADERS, **headers},
+        content=content,
+        extensions={"timeout": timeout.as_dict()},
+    )
+    if address.userinfo:
+        return next(httpx.BasicAuth(address.username, address.password).auth_flow(request))
+    return request
 
 
 @lru_cache
