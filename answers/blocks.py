@@ -4,7 +4,8 @@ from typing import Annotated, Literal
 
 import msgspec
 
-from outcry.answers.texts import Cid, Hex32, Number, one_of
+from outcry.answers.accounts import RootSignatureView
+from outcry.answers.texts import Cid, Hex, Hex32, Number, one_of
 
 Outcome = Literal["sequenced", "executed", "rejected"]
 """Of a transaction that has its place; "sequenced" while an action of it waits for its turn."""
@@ -69,3 +70,21 @@ class BlocksData(msgspec.Struct, frozen=True):
     blocks: list[NewBlock]
     committed: Number
     final: Number
+
+
+class SignedEventsView(msgspec.Struct, frozen=True):
+    """Consecutive blocks, and the validators' signatures of the state root after the last one,
+    whose height is `height`.
+
+    Each block is a msgpack array that begins with its height, time, transaction ids, observations
+    and events. The history after it is the digest, under "outcry/history/1" and the network, of the
+    history before it and these bytes. `ProofView` and `SignedProofView` explain the rest.
+    """
+
+    history_before: Hex32
+    blocks: list[Hex]
+    height: Number
+    accounts_root: Hex32
+    counters: Hex
+    epoch: Number
+    signatures: list[RootSignatureView]

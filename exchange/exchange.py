@@ -200,15 +200,14 @@ class Exchange(Queries):
         for after_block in hooks.after_block:
             after_block(events)
         self._tree.update(leaves)
-        self._history = digest(
-            _HISTORY, self.network, self._history, codec.encode(self._history_fields(block, events))
-        )
+        link = self._history, codec.encode(self._history_fields(block, events))
+        self._history = digest(_HISTORY, self.network, *link)
         self.root = digest(_STATE, self.network, *self.root_parts)
         names = tuple(item.accumulator for item in requests if item.kind is EntryKind.ACT)
         waiting, resumed, carried = scheduler.end_block()
         askers = () if rollup is None else tuple(self.rollups.askers)
         details = waiting, resumed, balances, names, askers, carried
-        return BlockResult(block.height, events, self.root, rollup, *details)
+        return BlockResult(block.height, events, self.root, rollup, *details, *link)
 
     def hear_beacon(self, beacon: bytes) -> None:
         """Take an epoch's randomness, between two blocks.

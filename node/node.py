@@ -28,7 +28,6 @@ from outcry.node.agreement.clock import Clock
 from outcry.node.agreement.interface import Transport
 from outcry.node.agreement.members import Members
 from outcry.node.agreement.view import JournalAccess, ReplicaView
-from outcry.node.api.node_interface import Checkpointed
 from outcry.node.chat.service import ChatNode
 from outcry.node.config import Config
 from outcry.node.execution.feed import Feed
@@ -174,12 +173,7 @@ class Node:
         for kind in service_types():
             self.services[kind] = kind(self)
         self.ledger.at_checkpoint = [service.at_checkpoint for service in self.services.values()]
-        self.ledger.at_checkpoint.append(self._keep_checkpoint)
-        self.checkpointed: Checkpointed | None = None
-
-    def _keep_checkpoint(self, _record: object) -> None:
-        exchange = self.exchange
-        self.checkpointed = Checkpointed(exchange.height, exchange.root, *exchange.root_parts)
+        self.recent_blocks = self.ledger.recent
 
     def service(self, kind: type[S]) -> S:
         """This node's instance of a feature's service."""

@@ -245,7 +245,8 @@ class BlockResult:
     `carried` are those of earlier blocks that had their turn in this one. `opening_balances` are
     those that this block was the first of its day to change. `told` name what owners had carried
     out through the vault, as if it were transactions. `askers` are the owners who asked for the
-    withdrawals of the rollup, in their order.
+    withdrawals of the rollup, in their order. The history is now the digest of `history_before` and
+    the `encoded` block.
     """
 
     height: int
@@ -258,3 +259,5 @@ class BlockResult:
     told: tuple[bytes, ...] = ()
     askers: tuple[bytes, ...] = ()
     carried: tuple[Admitted, ...] = ()
+    history_before: bytes = b""
+    encoded: bytes = b""

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from contextlib import AbstractContextManager
-from typing import NamedTuple, Protocol
+from typing import Protocol
 
 from outcry.answers.node import Status
 from outcry.answers.orders import EnvelopeStatus
@@ -14,6 +14,7 @@ from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt
 from outcry.node.config import Config
 from outcry.node.execution.feed import Feed
+from outcry.node.execution.recent_blocks import RecentBlocks
 from outcry.node.files.deny_list import DenyList
 from outcry.node.files.downloads import Downloads
 from outcry.node.files.uploads import Files
@@ -23,16 +24,6 @@ from outcry.node.telemetry.metrics import Metric
 from outcry.node.telemetry.status import Settled
 from outcry.primitives.faults import RemoteFault
 from outcry.storage import Index
-
-
-class Checkpointed(NamedTuple):
-    """The state root after the block at `height`, and the parts that it is the digest of."""
-
-    height: int
-    root: bytes
-    accounts_root: bytes
-    history: bytes
-    counters: bytes
 
 
 class NodeInterface(Protocol):
@@ -81,8 +72,7 @@ class NodeInterface(Protocol):
         """The heights at which the vault's rollup blocks were cut, light ones included."""
 
     @property
-    def checkpointed(self) -> Checkpointed | None:
-        """The newest executed state that validators sign; None before the first since the start."""
+    def recent_blocks(self) -> RecentBlocks: ...
 
     def checkpoint(self, height: int) -> CheckpointCertificate | None:
         """The validators' signatures under the state root at a height, if they were seen lately."""

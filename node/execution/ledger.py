@@ -23,6 +23,7 @@ from outcry.node.agreement.interface import EventSink
 from outcry.node.execution.executor import NO_PROOFS, ExecutedBlock, Execution, Verdicts
 from outcry.node.execution.fee_shares import FeeShare, fee_shares, fee_totals
 from outcry.node.execution.feed import BlockUpdate, Feed
+from outcry.node.execution.recent_blocks import Checkpointed, RecentBlocks
 from outcry.node.execution.state import State
 from outcry.node.execution.upgrading import ProtocolStatistics, statistics_of, warn_of_unknown
 from outcry.node.execution.write_queue import WriteQueue
@@ -116,6 +117,7 @@ class Ledger:
         self._first_height = state.exchange.height
         self._fetched = 0
         self._fee_totals = fee_totals(self.exchange)  # after the newest block that had events
+        self.recent = RecentBlocks()
         self.driver: EventSink | None = None
         self.verify: VerifyProofs | None = None
         """Checks a block's proofs away from the event loop; otherwise the exchange checks them."""
@@ -255,6 +257,10 @@ class Ledger:
             with self._containing("proofs"):
                 proofs = await self.verify(self.exchange, arranged.transactions, block.time_ms)
         done = self._execution.complete(arranged, proofs)
+        exchange, checkpointed = self.exchange, None
+        if done.is_checkpoint:
+            checkpointed = Checkpointed(exchange.height, exchange.root, *exchange.root_parts)
+        self.recent.add(done.result, checkpointed)
         for hear in self.at_checkpoint if done.is_checkpoint else ():
             with self._containing("at_checkpoint"):
                 hear(done.record)

@@ -8,6 +8,7 @@ import trio
 from outcry.answers import accounts
 from outcry.answers.orders import OpenOrderView, ParentOrderView, WaitingOrderView, WhenText
 from outcry.answers.texts import Hex20
+from outcry.consensus import CheckpointCertificate
 from outcry.exchange import AccountView as Account
 from outcry.exchange import OrderView as OpenOrder
 from outcry.exchange import ParentView as ParentOrder
@@ -230,7 +231,7 @@ async def _at_next_checkpoint(node: NodeInterface, address: bytes) -> accounts.P
 
 def _last_signed(node: NodeInterface, address: bytes) -> accounts.SignedProofView | None:
     """An account's proof under the last signed root, if that has the present accounts."""
-    proof, last = account_proof(node, address), node.checkpointed
+    proof, last = account_proof(node, address), node.recent_blocks.checkpointed
     if last is None or hexed(last.accounts_root) != proof.accounts_root:
         return None
     if any(map(node.checkpoint, range(last.height + 1, proof.height + 1))):
@@ -245,10 +246,14 @@ def with_signatures(
     """A proof with the validators' signatures of its root, if the node has them."""
     if (signed := node.checkpoint(proof.height)) is None:
         return None
-    signatures = [
+    return accounts.SignedProofView(proof, signed.epoch, signature_views(signed))
+
+
+def signature_views(signed: CheckpointCertificate) -> list[accounts.RootSignatureView]:
+    """The signatures of a state root."""
+    return [
         accounts.RootSignatureView(one.voter, hexed(one.signature)) for one in signed.signatures
     ]
-    return accounts.SignedProofView(proof, signed.epoch, signatures)
 
 
 def hexed_path(path: list[list[bytes]]) -> list[list[str]]:

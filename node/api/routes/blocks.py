@@ -11,10 +11,19 @@ import msgspec
 import trio
 from starlette.responses import Response
 
-from outcry.answers.blocks import BlockDetail, Blocks, BlockView, Outcome, TransactionView
+from outcry.answers.blocks import (
+    BlockDetail,
+    Blocks,
+    BlockView,
+    Outcome,
+    SignedEventsView,
+    TransactionView,
+)
 from outcry.answers.parameters import GivenCid, GivenNumber, Limit
 from outcry.answers.queries import Nothing
 from outcry.node.api.route import Call, Media, Route, if_found
+from outcry.node.api.routes.account_state import signature_views
+from outcry.node.api.routes.signed_states import LOOK_S
 from outcry.node.api.sending import LongAnswer
 from outcry.node.api.texts import cid_bytes, hexed
 from outcry.node.faults import BadRequest, NotFound
@@ -26,6 +35,7 @@ TRANSACTIONS: Final = 1_000
 EXPORT_HEIGHTS_MAX: Final = 2_000  # more heights in one archive: E401
 EXPORT_DEADLINE_S: Final = 120.0  # an archive that takes longer to make: E491
 EXPORT_CHUNK_BYTES: Final = 65_536
+EVENTS_BYTES_MAX: Final = 2 << 20  # larger blocks up to the next signed state: E404
 RAW_MEDIA: Final = "application/vnd.ipld.raw"
 CAR_MEDIA: Final = "application/vnd.ipld.car"
 
@@ -47,6 +57,10 @@ class BlockQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     height: GivenNumber
     after: GivenNumber | None = None
     limit: Limit = TRANSACTIONS
+
+
+class HeightQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    height: GivenNumber
 
 
 class RawQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -118,6 +132,32 @@ async def read_block(call: Call[BlockQuery, Nothing]) -> BlockDetail:
     )
 
 
+async def read_signed_events(call: Call[HeightQuery, Nothing]) -> SignedEventsView:
+    """The blocks from a recent height up to the next state that validators sign.
+
+    Errors: `NotFound`.
+    """
+    node, first = call.node, call.parameters.height
+    while blocks := node.recent_blocks.since(first):
+        size = 0
+        for count, block in enumerate(blocks, 1):
+            if (size := size + len(block.encoded)) > EVENTS_BYTES_MAX:
+                raise NotFound("these blocks are too large for a proof; ask a second node instead")
+            if (state := block.checkpointed) and (signed := node.checkpoint(block.height)):
+                return SignedEventsView(
+                    history_before=hexed(blocks[0].history_before),
+                    blocks=[hexed(one.encoded) for one in blocks[:count]],
+                    height=state.height,
+                    accounts_root=hexed(state.accounts_root),
+                    counters=hexed(state.counters),
+                    epoch=signed.epoch,
+                    signatures=signature_views(signed),
+                )
+        node.want_checkpoint()
+        await trio.sleep(LOOK_S)
+    raise NotFound(f"block {first} is not among this node's newest; ask a second node instead")
+
+
 async def read_raw(call: Call[RawQuery, Nothing]) -> Response:
     """The bytes that a CID names: of a block, a batch, or a chat message.
 
@@ -187,6 +227,14 @@ BLOCK_ROUTES = [
         BlockDetail,
         BlockQuery,
         history=["blocks", "orders"],
+    ),
+    Route(
+        "GET",
+        "/v1/blocks/{height}/signed-events",
+        "The events of a recent block, under a state root that validators signed",
+        read_signed_events,
+        SignedEventsView,
+        HeightQuery,
     ),
     Route(
         "GET",

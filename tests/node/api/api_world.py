@@ -43,6 +43,7 @@ from outcry.node.chat.speakers import Speakers
 from outcry.node.config import ApiSection, Config, EvmSection, NodeSection
 from outcry.node.execution.feed import BlockUpdate, ChatUpdate, Feed
 from outcry.node.execution.ledger import Ledger
+from outcry.node.execution.recent_blocks import RecentBlocks
 from outcry.node.execution.state import State
 from outcry.node.files.deny_list import DenyList
 from outcry.node.files.downloads import Downloads
@@ -238,7 +239,7 @@ class LocalNode:
     async def vault_window(self, _token: int) -> None:
         """Its vault has no window."""
 
-    checkpointed = None
+    recent_blocks = RecentBlocks()
 
     def checkpoint(self, height: int) -> CheckpointCertificate | None:
         """The founders have always signed the present state already."""
