@@ -17,7 +17,6 @@ from outcry.client.envelopes.expiry import bounded_time_ms
 from outcry.client.envelopes.intents import Intent
 from outcry.client.envelopes.submission import EXECUTED, LIFETIME_BLOCKS, Submission
 from outcry.client.faults import RefusedByNode
-from outcry.client.orders.payments import NotedPayment
 from outcry.client.pending import PendingTransaction
 from outcry.client.views import Status
 from outcry.exchange.envelope import (
@@ -66,23 +65,21 @@ class Withdrawing(Owner):
     async def _withdrawing_signed(
         self, action: Withdraw, status: Status, *, another: bool
     ) -> AsyncIterator[Submission]:
-        """Have a withdrawal accepted. If the body raises, its note stays, unless nodes show that it
-        has used its nonce and moved no money."""
+        """Have a withdrawal accepted, and keep its note as `_ending` says."""
         notes, wanted = self.wallet.withdrawals, self._purpose(action)
         left = notes.left(wanted, another=another)
         if left is None:
-            await self._is_covered([action])
+            await self._check_covered([action])
         note = left or notes.begin(wanted, self._sign_new_withdrawal(action, status))
         try:
             if left:
                 sent = await self._resume_withdrawal(note, action, status)
             else:
                 sent = await self._send_withdrawal(note.signed[0], action)
-        except BaseException:
+            async with self._ending(note, sent):
+                yield sent
+        finally:
             notes.release(note)
-            raise
-        async with self._ending(NotedPayment(note, self._is_at_stake(action)), sent.id):
-            yield sent
 
     async def _resume_withdrawal(
         self, note: PendingTransaction, action: Withdraw, status: Status

@@ -502,7 +502,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
     ) -> Submission:
         intent = Intent(self._submitter, tuple(actions), lifetime_blocks, nonce)
         intent.on_signed = self._on_signed and partial(self._on_signed, actions)
-        return await self._renewing(partial(self._submitter.submit, intent))
+        return await self._submit_intent(intent)
 
     async def _bond_witnesses(self, account: bytes) -> set[str]:
         return {node for one in self._namespaces() for node in await one._bond_witnesses(account)}

@@ -39,6 +39,8 @@ class Nonces:
         self._is_in_doubt = True  # whether a false count may have moved the counter
         self._has_rival = False
         self.collisions = 0
+        self.proven: int | None = None
+        """The exchange's count in a signed state, below which no node's word counts."""
 
     @property
     def is_brief(self) -> bool:
@@ -82,7 +84,7 @@ class Nonces:
         if self._is_in_doubt and lowest > self._counted + NONCES_AHEAD_MAX:
             lowest = self._counted  # the exchange would refuse all numbers from here on
         self._has_rival |= 0 < self._next <= lowest < self._counted
-        nonce, self._is_in_doubt = max(lowest, self._counted) + ahead, False
+        nonce, self._is_in_doubt = max(lowest, self._counted, self.proven or 0) + ahead, False
         to_brief = (BRIEF_EVERY - 1 - nonce) % BRIEF_EVERY
         if self.is_brief:
             self._brief_left -= 1

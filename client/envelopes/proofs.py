@@ -8,7 +8,7 @@ validators' signatures under that. The validators are proven as for sealed order
 still replay a true proof of an earlier state, so none counts that is older than one seen before.
 """
 
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
@@ -16,11 +16,13 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 import msgspec
 
 from outcry.answers.accounts import ProofView, SignedProofView
+from outcry.answers.blocks import SignedEventsView
 from outcry.answers.settlement import RootPartsView
-from outcry.client.faults import AccountUnproven, RecordUnusable, RefusedByNode
+from outcry.client.faults import AccountUnproven, ClientFault, RecordUnusable, RefusedByNode
 from outcry.client.transport.http import Nodes
 from outcry.exchange.money.accounts import KeyRecord, leaf_of
 from outcry.exchange.money.nonces import NonceWindow
+from outcry.exchange.types.events import ActionRejected
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.hashing import digest
@@ -37,6 +39,8 @@ HEIGHT_AHEAD_BLOCKS_MAX: Final = 10_000  # of the last proof; a higher one needs
 
 _NOT_FOUND: Final = 404
 _STATE: Final = "outcry/state/1"
+_HISTORY: Final = "outcry/history/1"
+_EVENTS_FIELD: Final = 4  # of an encoded block
 _UNPROVEN: Final = (ValueError, *UNDECODABLE)
 
 Validators = Callable[[], Awaitable[ValidatorSet]]
@@ -149,6 +153,19 @@ class Proofs:
         """
         return counter_in(await self.state(), tag)
 
+    async def rejections(self, identity: bytes, height: int) -> set[int]:
+        """The positions of an envelope's actions that the signed history shows as rejected, in the
+        block at `height` or soon after. It is empty if no node proves any.
+        """
+        path = f"/v1/blocks/{height}/signed-events"
+        for endpoint in tuple(self._nodes.endpoints):
+            with suppress(ClientFault, *_UNPROVEN):
+                view = await self._nodes.get_from(endpoint, path, SignedEventsView)
+                blocks = _signed_blocks(view, await self._validators(), self._network)
+                if found := {one for block in blocks for one in _rejected_in(block, identity)}:
+                    return found
+        return set()
+
     async def believed_height(self, told: int, address: bytes) -> int:
         """A height that a node has told, as far as it can be true; `address` is the asker's.
 
@@ -252,7 +269,35 @@ def _account_in(view: SignedProofView, address: bytes, network: bytes) -> Proven
 
 def _check_signed(view: SignedProofView, known: ValidatorSet, network: bytes) -> None:
     """Raise ValueError unless the known validators signed the state root in the proof."""
-    message = statement(view.epoch, view.proof.height, state_root(network, view.proof))
+    _check_root(view, view.proof.height, state_root(network, view.proof), known, network)
+
+
+def _signed_blocks(view: SignedEventsView, known: ValidatorSet, network: bytes) -> list[bytes]:
+    """Encoded blocks. Errors: ValueError unless they lead to a state that the validators signed."""
+    history, blocks = _bytes(view.history_before), list(map(_bytes, view.blocks))
+    for block in blocks:
+        history = digest(_HISTORY, network, history, block)
+    root = digest(_STATE, network, _bytes(view.accounts_root), history, _bytes(view.counters))
+    _check_root(view, view.height, root, known, network)
+    return blocks
+
+
+def _rejected_in(block: bytes, identity: bytes) -> Iterator[int]:
+    """The positions of an envelope's actions that were rejected in an encoded block."""
+    start = [ActionRejected.__struct_config__.tag, identity]
+    for event in msgspec.msgpack.decode(block)[_EVENTS_FIELD]:
+        if event[: len(start)] == start:
+            yield msgspec.convert(event, ActionRejected).position
+
+
+def _check_root(
+    view: SignedProofView | SignedEventsView,
+    height: int,
+    root: bytes,
+    known: ValidatorSet,
+    network: bytes,
+) -> None:
+    message = statement(view.epoch, height, root)
     signatures = {one.place: _bytes(one.signature) for one in view.signatures}
     if not have_signed(known, digest(CHECKPOINT_DOMAIN, network, message), signatures):
         raise ValueError("the validators signed another state")

@@ -98,7 +98,7 @@ class Submitter:
         self.holder = wallet.account  # who lists the key, and counts its nonces
         self._genesis = genesis
         self._network = genesis.network_id()
-        self._learning = trio.Lock()
+        self._learning, self._proving = trio.Lock(), trio.Lock()
         self._height = 0
         self._height_at = float("-inf")
         self.time_ms = 0  # of the last status
@@ -337,6 +337,21 @@ class Submitter:
         if group is None:
             return sign_envelope(*signer, given)
         return seal_envelope(*signer, given, group, self._sealer)
+
+    async def prove_count(self) -> None:
+        """Make sure, once, that later nonces lie above those which a signed state shows as used.
+
+        Errors: those of `Proofs.existing`.
+        """
+        async with self._proving:
+            if self.nonces.proven is not None:
+                return
+            try:
+                key = (await self._proofs.owner_of(self.holder)).key(self.public)
+            except faults.AccountUnproven:
+                await self._nodes.get(_path(self.holder), AccountView)  # it may not exist
+                raise
+            self.nonces.proven = 0 if key is None else key.next_nonce
 
     async def _learn(self) -> None:
         requested_at = trio.current_time()

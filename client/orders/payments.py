@@ -8,14 +8,13 @@ A refusal leaves the note, too: the node may have kept the bytes.
 from abc import abstractmethod
 from collections.abc import AsyncIterator, Iterable, Iterator, Sequence
 from contextlib import asynccontextmanager, contextmanager, suppress
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Final
 
 import trio
 
 from outcry.client.envelopes.intents import Intent, read_envelope
 from outcry.client.envelopes.joiner import Joiner
-from outcry.client.envelopes.proofs import ProvenAccount
 from outcry.client.envelopes.refusals import FUNDS
 from outcry.client.envelopes.submission import EXECUTED, LIFETIME_BLOCKS, Submission
 from outcry.client.faults import (
@@ -30,7 +29,7 @@ from outcry.client.pending import PendingTransaction
 from outcry.client.views import EnvelopeView
 from outcry.client.wallet import Wallet
 from outcry.exchange.admission import check_actions
-from outcry.exchange.envelope import Scope, envelope_id
+from outcry.exchange.envelope import envelope_id
 from outcry.exchange.types.actions import Action, Pay, Transfer, Withdraw
 from outcry.exchange.types.faults import UnknownAccount, UnknownRecipient
 from outcry.primitives import codec
@@ -38,25 +37,13 @@ from outcry.primitives import codec
 SENDING_ITEMS_MAX: Final = 64  # payments under way at a time; further calls wait
 UNCONFIRMED_ITEMS_MAX: Final = 256  # accepted and not waited for; the oldest then loses its note
 SETTLING_S_MAX: Final = 5.0  # an uncovered payment waits so long for the envelope before it
-WITNESSES_MIN: Final = 2  # nodes that have to show a rejection, if money is at stake
+WITNESSES_MIN: Final = 2  # nodes that have to show a rejection for which there is no proof
 
 _SAFE_TO_REPEAT: Final = "it is safe to repeat this payment: it is made at most once"
-_ONE_WITNESS: Final = (
-    "only one node says so, and the same payment is not made again; if your balance shows that it "
-    "is right, add --another, or another=True in a program"
+_NOT_REPEATED: Final = (
+    "nothing proves that no money has moved, so a repetition does not pay again; if your balance "
+    "shows that it should, add --another, or another=True in a program"
 )
-
-
-@dataclass(frozen=True)
-class NotedPayment:
-    """A payment's `record` in the wallet, and whether a second one could cost money.
-
-    `before` is the payer's account just before, if nothing could tell whether it would be rejected.
-    """
-
-    record: PendingTransaction
-    is_at_stake: bool
-    before: ProvenAccount | None = None
 
 
 class Unconfirmed:
@@ -64,20 +51,20 @@ class Unconfirmed:
 
     def __init__(self, wallet: Wallet) -> None:
         self._wallet = wallet
-        self._items: dict[Intent, NotedPayment] = {}
+        self._items: dict[Intent, PendingTransaction] = {}
         self.sending = trio.Semaphore(SENDING_ITEMS_MAX)
 
-    def add(self, intent: Intent, payment: NotedPayment) -> None:
+    def add(self, intent: Intent, record: PendingTransaction) -> None:
         """Keep a payment's note until it is confirmed."""
-        self._items[intent] = payment
+        self._items[intent] = record
         if len(self._items) > UNCONFIRMED_ITEMS_MAX:
             self._settle([self._items.pop(next(iter(self._items)))])
 
-    def find(self, intent: Intent | None) -> NotedPayment | None:
+    def find(self, intent: Intent | None) -> PendingTransaction | None:
         """The note of an intent, if it has one here."""
         return None if intent is None else self._items.get(intent)
 
-    def remove(self, intent: Intent) -> NotedPayment | None:
+    def remove(self, intent: Intent) -> PendingTransaction | None:
         """Hand the note of an intent over to the caller."""
         return self._items.pop(intent, None)
 
@@ -88,15 +75,15 @@ class Unconfirmed:
             yield
             self._settle(self._items.values())
         finally:
-            for payment in self._items.values():
-                self._wallet.withdrawals.release(payment.record)
+            for record in self._items.values():
+                self._wallet.withdrawals.release(record)
 
-    def _settle(self, payments: Iterable[NotedPayment]) -> None:
+    def _settle(self, records: Iterable[PendingTransaction]) -> None:
         """Delete notes, but not those that an error has left to a repetition."""
         notes = self._wallet.withdrawals
-        for payment in payments:
-            if payment.record in notes.held:
-                notes.settle(payment.record)
+        for record in records:
+            if record in notes.held:
+                notes.settle(record)
 
 
 class Payments(Outcomes):
@@ -133,10 +120,10 @@ class Payments(Outcomes):
         """
         sent = await self._send_noted(actions, purpose, another=another)
         intent = self._submitter.lately.find(sent.id)
-        if intent is None or (payment := self._unconfirmed.remove(intent)) is None:
+        if intent is None or (record := self._unconfirmed.remove(intent)) is None:
             yield sent  # through the vault, which has notes of its own
             return
-        async with self._ending(payment, sent.id):
+        async with self._ending(record, sent):
             yield sent
 
     async def _send_noted(
@@ -167,7 +154,11 @@ class Payments(Outcomes):
     ) -> Submission:
         notes, submitter = self.wallet.withdrawals, self._submitter
         intent = Intent(submitter, tuple(actions), LIFETIME_BLOCKS)
+        is_at_stake = any(map(self._is_at_stake, actions))
         record = left = notes.left(wanted, another=another)
+        if left is None and is_at_stake:
+            await self._check_covered(actions)
+            await submitter.prove_count()  # else an earlier payment's nonce could pass for its own
 
         def note(wire: bytes) -> None:
             nonlocal record
@@ -177,14 +168,10 @@ class Payments(Outcomes):
                 notes.add(record, wire)
 
         intent.on_signed = note
-        is_at_stake, before = any(map(self._is_at_stake, actions)), None
         try:
-            if left is None:
-                if is_at_stake and not _may_refill(actions) and not await self._is_covered(actions):
-                    before = await self._proofs.account(self.address)
-                sent = await self._renewing(lambda: submitter.submit(intent))
-            else:
-                sent = await self._resume(intent, left)
+            sent = await (
+                self._submit_intent(intent) if left is None else self._resume(intent, left)
+            )
         except BaseException as error:
             if record is not None:
                 notes.release(record)
@@ -194,7 +181,7 @@ class Payments(Outcomes):
         assert record is not None, "it was signed"
         if is_at_stake and (nonce := intent.nonce) is not None:
             intent.is_shown_by = lambda account: account.has_used(submitter.public, nonce)
-        self._unconfirmed.add(intent, NotedPayment(record, is_at_stake, before))
+        self._unconfirmed.add(intent, record)
         return sent
 
     async def _resume(self, intent: Intent, record: PendingTransaction) -> Submission:
@@ -207,7 +194,7 @@ class Payments(Outcomes):
         try:
             sent = await submitter.find(intent)
             if sent is None and is_own_key:
-                sent = await self._renewing(lambda: submitter.submit(intent))
+                sent = await self._submit_intent(intent)
         except OutcomeUnknown:
             sent = None
         if sent is None:
@@ -215,28 +202,26 @@ class Payments(Outcomes):
         return replace(sent, begun_ms=record.since_ms)
 
     def _is_at_stake(self, action: Action) -> bool:
-        """Whether a second execution could cost more than moving the money back."""
+        """Whether the money may leave the owner's accounts and wallet."""
         if isinstance(action, Withdraw):
             return action.recipient != self.wallet.account
         return not isinstance(action, Transfer)
 
-    async def _is_covered(self, actions: Sequence[Action]) -> bool:
-        """Whether this is a plain payment to somebody else, for which the node shows the money.
+    async def _check_covered(self, actions: Sequence[Action]) -> None:
+        """Raise `OrderRejected` for a plain payment to somebody else that would be rejected.
 
-        Errors: `OrderRejected` if it would be rejected. That is true for certain, because nothing
-        was signed, and so the payer can simply deposit and try again.
+        Then nothing was signed, so the payer can simply deposit and try again.
         """
         action, *others = actions
         if others or not isinstance(action, Pay | Withdraw) or not self._is_at_stake(action):
-            return False
+            return
         if await self._obstacle(action) is None:
-            return True
+            return
         if last := self._submitter.lately.last():  # it may be about to free the money
             with suppress(ClientFault):
                 await super()._executed(last, SETTLING_S_MAX)
         if found := await self._obstacle(action):
             raise OrderRejected(*found, [(0, found[0])])
-        return True
 
     async def _obstacle(self, action: Pay | Withdraw) -> tuple[str, str, str] | None:
         """The code, the reason and the next step if the node's state would reject a payment."""
@@ -265,15 +250,15 @@ class Payments(Outcomes):
     ) -> EnvelopeView:
         """See `Outcomes`. An outcome that reaches the program ends the note of its payment."""
         intent = self._intent_of(given)
-        if intent is None or (payment := self._unconfirmed.find(intent)) is None:
+        if intent is None or (record := self._unconfirmed.find(intent)) is None:
             return await super()._executed(given, deadline_s)
         notes = self.wallet.withdrawals
         try:
             found = await super()._executed(given, deadline_s)
             if not found.rejections:
-                notes.settle(payment.record)
-            elif await self._is_rejected(payment, intent.current):
-                notes.end(payment.record)
+                notes.settle(record)
+            elif await self._is_rejected(intent.current, len(intent.actions)):
+                notes.end(record)
             else:
                 return found
             self._unconfirmed.remove(intent)
@@ -282,7 +267,7 @@ class Payments(Outcomes):
             fault.add_note(_SAFE_TO_REPEAT)
             raise
         finally:
-            notes.release(payment.record)
+            notes.release(record)
 
     async def _rejection(
         self, given: Submission | bytes | str, done: EnvelopeView
@@ -290,49 +275,37 @@ class Payments(Outcomes):
         """See `Outcomes`. It also says if the payment's note has stayed."""
         fault = await super()._rejection(given, done)
         if self._unconfirmed.find(self._intent_of(given)) is not None:
-            fault.add_note(_ONE_WITNESS)
+            fault.add_note(_NOT_REPEATED)
         return fault
 
     @asynccontextmanager
-    async def _ending(self, payment: NotedPayment, identity: bytes) -> AsyncIterator[None]:
-        """Delete a note after the body. If that raises, the note stays, unless nodes show that the
-        payment has used its nonce and moved no money."""
+    async def _ending(self, record: PendingTransaction, sent: Submission) -> AsyncIterator[None]:
+        """Delete a note after the body. If that raises, the note stays, unless the payment is known
+        to be rejected."""
         notes = self.wallet.withdrawals
         try:
             yield
-            notes.settle(payment.record)
+            notes.settle(record)
         except OrderRejected as fault:  # perhaps of another envelope
-            if await self._is_rejected(payment, self._submitter.lately.newest(identity)):
-                notes.end(payment.record)
-            elif payment.is_at_stake:
-                fault.add_note(_ONE_WITNESS)
+            if await self._is_rejected(self._submitter.lately.newest(sent.id), sent.actions):
+                notes.end(record)
+            else:
+                fault.add_note(_NOT_REPEATED)
             raise
         finally:
-            notes.release(payment.record)
+            notes.release(record)
 
-    async def _is_rejected(self, payment: NotedPayment, identity: bytes) -> bool:
-        """Whether a payment was rejected, as two nodes or two proofs show.
+    async def _is_rejected(self, identity: bytes, actions: int) -> bool:
+        """Whether two nodes, or else the signed history, show all of its actions as rejected.
 
-        One node could say so of a payment that was made, and have it made twice. That would cost
-        nothing if the money only moves between its owner's accounts.
+        One node could say so of a payment that was made, and have it made twice.
         """
         views = await self._submitter.delivery.views(identity)
         executed = [one for one in views if one.state in EXECUTED]
-        if not executed or not all(one.rejections for one in executed):
-            return False
-        if len(executed) >= WITNESSES_MIN or not payment.is_at_stake:
+        denying = [one for one in executed if len(one.rejections) >= actions]
+        if len(denying) == len(executed) >= WITNESSES_MIN:
             return True
-        before, intent = payment.before, self._submitter.lately.find(identity)
-        if before is None or intent is None or intent.is_shown_by is None:
-            return False
-        with suppress(ClientFault):
-            await self._prove(intent, intent.is_shown_by)
-            after = await self._proofs.existing(before.address)
-            return (after.free, after.reserved) == (before.free, before.reserved)
+        for height in {one.height or 0 for one in denying}:
+            if len(await self._proofs.rejections(identity, height)) == actions:
+                return True
         return False
-
-
-def _may_refill(actions: Sequence[Action]) -> bool:
-    """Whether some actions pay and others may bring the money, so that no balance changes."""
-    pays = [Scope.WITHDRAW in action.scope for action in actions]
-    return any(pays) and not all(pays)

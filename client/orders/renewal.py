@@ -11,6 +11,7 @@ the sequence after that proof's. So if a node has shown an outdated one, the ren
 
 from abc import abstractmethod
 from collections.abc import Awaitable, Callable
+from functools import partial
 from typing import NamedTuple, TypeVar
 
 import trio
@@ -132,6 +133,10 @@ class Renewing(Viewer):
             return Authorization(owner.sequence, signed)
         scope = Scope(key.scope if signed is None else key.scope & signed)
         return Authorization(owner.sequence, scope, key.subaccount, key.expires_ms)
+
+    async def _submit_intent(self, intent: Intent) -> Submission:
+        """Have an intent accepted, after renewing the key if need be."""
+        return await self._renewing(partial(intent.by.submit, intent))
 
     async def _renewing(self, send: Callable[[], Awaitable[T]]) -> T:
         """The result of `send`, which is tried again if the key had ended and could be renewed."""

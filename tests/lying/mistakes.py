@@ -46,6 +46,9 @@ MISTAKES = {
     "repeated-payment-not-resumed": Mistake(
         "pay", "once", Payments._begin_or_resume, "notes.left(wanted, another=another)", "None"
     ),
+    "rejection-on-the-nodes-word": Mistake(
+        "pay", "once", Payments._is_rejected, ">= WITNESSES_MIN", ">= 1"
+    ),
     "later-terms-trusted": Mistake(
         "buy (later market)",
         "meaning",

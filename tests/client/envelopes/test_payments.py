@@ -3,6 +3,7 @@
 from contextlib import suppress
 
 import pytest
+from msgspec import msgpack
 
 from outcry.client import (
     ClientFault,
@@ -18,6 +19,7 @@ from outcry.client.envelopes.submission import LIFETIME_BLOCKS
 from outcry.client.orders import payments
 from outcry.client.synchronous import Trader
 from outcry.exchange.types.actions import Pay
+from outcry.exchange.types.events import ActionRejected
 from outcry.features.perpetuals.types.actions import RemoveMargin
 from outcry.testing import local_node
 from tests.lying.messages import answer
@@ -137,9 +139,13 @@ def test_a_false_outcome_does_not_make_a_repetition_pay_again(scene, lie):
     assert (scene.paid(), scene.notes()) == (200, [])
 
 
-@pytest.mark.long
-def test_a_payment_counts_only_once_a_proof_shows_its_nonce(scene):
+def claiming_success(scene):
+    """A node that holds envelopes back, calls them executed, and says that no nonce is used."""
+
     def script(request):
+        if request.path == f"/v1/accounts/{scene.payer.address}":
+            account = request.forward().json()
+            return answer(account | {"keys": [account["keys"][0] | {"next_nonce": 0}]})
         if request.envelopes:
             return scene.liar.acknowledged(request)
         if request.path.startswith("/v1/envelopes/"):
@@ -147,12 +153,26 @@ def test_a_payment_counts_only_once_a_proof_shows_its_nonce(scene):
             return answer(done | {"id": request.path.rpartition("/")[2]})
         return None
 
-    scene.liar.script = script
+    return script
+
+
+@pytest.mark.long
+def test_a_payment_counts_only_once_a_proof_shows_its_nonce(scene):
+    scene.liar.script = claiming_success(scene)
     with pytest.raises(OutcomeUnknown, match="does not show it"):
         scene.pay()
     scene.liar.script = honest
     scene.pay()
     assert scene.paid() == 100
+
+
+@pytest.mark.long
+def test_the_nonce_of_an_earlier_payment_proves_nothing_to_a_copy_of_the_wallet(scene):
+    scene.pay()
+    copy = Wallet(scene.payer.evm.secret, scene.payer.trading_seed)
+    scene.liar.script = claiming_success(scene)
+    with Trader.connect(scene.liar.url, copy) as trader, pytest.raises(OutcomeUnknown):
+        trader.confirm(trader.pay("USD", 7, scene.payee.account))
 
 
 def test_a_payment_that_lacks_money_or_a_payee_is_not_signed_and_can_be_made_later(scene):
@@ -169,17 +189,73 @@ def test_a_payment_that_lacks_money_or_a_payee_is_not_signed_and_can_be_made_lat
 
 
 @pytest.mark.parametrize(("dollars", "notes"), [(2_000, 0), (100, 1)])
-def test_one_node_s_rejection_ends_a_note_only_if_the_balances_are_unchanged(scene, dollars, notes):
+def test_one_node_s_rejection_ends_a_note_only_if_the_signed_history_shows_it(
+    scene, dollars, notes
+):
     actions = [Pay(DOLLAR, dollars * USD, scene.payee.account)] * 2
     scene.liar.script = showing_outcome(rejections=[[0, "E105"], [1, "E105"]])
+    assert reject(scene, actions).count("--another") == notes
+    assert len(scene.notes()) == notes
+
+
+def test_an_old_proof_from_before_an_equal_deposit_proves_no_rejection(scene):
+    path = f"/v1/accounts/{scene.payer.address}/signed-proof"
+    old = [scene.liar.truth(path)]
+    scene.liar.node.deposit(scene.payer.address, USD=100)
+    lie = showing_outcome(rejections=[[0, "E105"], [1, "E105"]])
+    scene.liar.script = lambda one: answer(old.pop()) if old and one.path == path else lie(one)
+    for _ in range(2):
+        reject(scene, [Pay(DOLLAR, 50 * USD, scene.payee.account)] * 2)
+    assert scene.paid() == 100
+
+
+def reject(scene, actions):
     with (
         scene.program() as trader,
         pytest.raises(OrderRejected) as rejected,
         trader.once(actions) as sent,
     ):
         trader.confirm(sent)
-    assert len(scene.notes()) == notes
-    assert str(getattr(rejected.value, "__notes__", "")).count("--another") == notes
+    return str(getattr(rejected.value, "__notes__", ""))
+
+
+@pytest.mark.parametrize("forgery", ["an added event", "another envelope's blocks"])
+def test_forged_events_prove_no_rejection(scene, forgery):
+    with scene.program() as trader:
+        other = trader.wait_executed(trader.batch([Pay(DOLLAR, 10**12, scene.payee.account)]))
+    lie, identities = showing_outcome(rejections=[[0, "E105"]]), []
+
+    def script(request):
+        if request.path.startswith("/v1/envelopes/"):
+            identities.append(bytes.fromhex(request.path[-64:]))
+        if not request.path.endswith("/signed-events"):
+            return lie(request)
+        if forgery != "an added event":
+            return answer(scene.liar.truth(f"/v1/blocks/{other.height}/signed-events"))
+        view = request.forward().json()
+        block = msgpack.decode(bytes.fromhex(view["blocks"][0][2:]))
+        block[4].append(ActionRejected(identities[-1], 0, scene.payer.account, "E105", ""))
+        return answer(view | {"blocks": ["0x" + msgpack.encode(block).hex(), *view["blocks"][1:]]})
+
+    scene.liar.script = script
+    for _ in range(2):
+        reject(scene, [Pay(DOLLAR, 100 * USD, scene.payee.account)])
+    assert scene.paid() == 100
+
+
+def test_a_call_of_which_a_part_was_executed_is_not_repeated(scene):
+    actions = [Pay(DOLLAR, dollars * USD, scene.payee.account) for dollars in (100, 2_000)]
+    for _ in range(2):
+        assert "--another" in reject(scene, actions)
+    assert scene.paid() == 100
+
+
+def test_a_false_rejection_does_not_repeat_a_transfer_to_an_own_account(scene):
+    scene.liar.script = showing_outcome(rejections=[[0, "E105"]])
+    for _ in range(2):
+        with scene.program() as trader, pytest.raises(OrderRejected):
+            trader.confirm(trader.transfer("USD", 100, 1))
+    assert dollars_left(scene) == 900
 
 
 def test_unchanged_balances_prove_no_rejection_if_another_action_brings_the_money(scene):
@@ -188,8 +264,7 @@ def test_unchanged_balances_prove_no_rejection_if_another_action_brings_the_mone
     actions = [RemoveMargin(DOLLAR, 100 * USD), Pay(DOLLAR, 100 * USD, scene.payee.account)]
     scene.liar.script = showing_outcome(rejections=[[0, "E105"], [1, "E105"]])
     for _ in range(3):
-        with scene.program() as trader, pytest.raises(OrderRejected), trader.once(actions) as sent:
-            trader.confirm(sent)
+        reject(scene, actions)
     assert scene.paid() == 100
 
 
