@@ -1,7 +1,7 @@
 """Brings a wallet's money on Outcry and on the chain to target weights.
 
 A plan follows from the balances alone. So once the swaps of an earlier run have ended, a new plan
-repeats nothing.
+repeats nothing. Neither a balance nor a price rests on a node's word.
 """
 
 import re
@@ -14,8 +14,6 @@ from typing import Literal, NamedTuple
 
 from outcry.client.amounts import ppm_or_zero
 from outcry.client.evm.chain import COIN
-from outcry.client.faults import RefusedByNode
-from outcry.exchange.types.faults import UnknownAccount
 from outcry.primitives.liquidity.arithmetic import PPM
 from outcry.primitives.text.wording import quoted
 from outcry.routing import faults
@@ -240,12 +238,21 @@ class PortfolioRebalancer:
         return [token for token in self.targets if self.routing.tokens.pooled(token) in traded]
 
     async def _deposits(self) -> dict[bytes, tuple[int, int]]:
-        """The free and the reserved money on Outcry, in units of the chain."""
-        try:
-            balances = await self.routing.trader.all_balances() if self.routing.trader else []
-        except RefusedByNode as fault:
-            if fault.code != UnknownAccount.code:
-                raise
-            balances = []
-        found = ((one, *self._contracts()[one.token]) for one in balances)
-        return {at: (one.free * scale, one.reserved * scale) for one, at, scale in found}
+        """The free and the reserved money on Outcry, in units of the chain.
+
+        No proof shows that an account is missing, so the wallet remembers having seen it.
+        Errors: `AccountUnproven`.
+        """
+        if (trader := self.routing.trader) is None:
+            return {}
+        records, seen = self.routing.records, f"accounts/{trader.network.hex()}"
+        read = trader._proofs.existing if records.has(seen) else trader._proofs.account
+        if (account := await read(trader.address)) is None:
+            return {}
+        if not records.has(seen):
+            records.put(seen, record=True)
+        found = {}
+        for number, (address, scale) in self._contracts().items():
+            free = sum(account.free[number : number + 1])
+            found[address] = free * scale, (account.units(number) - free) * scale
+        return found

@@ -40,7 +40,7 @@ from outcry.routing.quoting import SwapQuote, VenueReader, VenueSnapshot
 from outcry.routing.router.search import SplitRouter, impact_ppm
 from outcry.routing.settings import RoutingSettings
 from outcry.routing.tokens import UNITS_MAX, ChainToken, TokenList
-from outcry.routing.venues.base import Venue
+from outcry.routing.venues.base import OUTCRY, Venue
 from outcry.routing.venues.kinds import open_venues
 from outcry.routing.venues.outcry import OutcryVenue
 from outcry.routing.wallets.manager import Wallets
@@ -141,14 +141,22 @@ class Routing:
     async def price(self, token: ChainToken, unit: ChainToken) -> float | None:
         """Return the price of one unit of `token` in units of `unit`.
 
-        Returns None if no pools connect the two tokens.
+        It comes from the pools on the chain, or else from the validators' signed marks. Outcry's
+        books count only on a development chain, because a node could invent them. Returns None if
+        there is no such price.
         """
         pair = self.tokens.pooled(token), self.tokens.pooled(unit)
         if pair[0] == pair[1]:
             return 1.0
         await self.chain.check_endpoints()
         pools, _ = await self.reader.pools(pair, await self.chain.head())
-        return SplitRouter(pools).price(*pair)
+        price = SplitRouter([pool for pool in pools if pool.venue != OUTCRY]).price(*pair)
+        if price or self.trader is None or OUTCRY not in self.reader.venues:
+            return price
+        trusted = await OutcryVenue(self.trader, self.tokens).trusted_rate(token, unit)
+        if trusted and trusted.height is None:
+            return SplitRouter(pools).price(*pair)
+        return float(trusted.price) if trusted else None
 
     async def quote(self, intent: Intent) -> SwapQuote:
         """Quote the best route for swapping the whole amount at once.

@@ -2,17 +2,24 @@
 
 Each order has a client id that is stored before it is sent, and an expiry. So the account's
 history shows what the bot has traded, and an order that is not there by its expiry never will be.
+
+Only a node tells the book. So no order goes beyond the trader's own price, or else far from one
+that the validators have signed or the chain shows.
 """
 
 from collections.abc import Callable, Sequence
 from decimal import Decimal
+from fractions import Fraction
 from functools import partial
+from math import inf
 from typing import TypeVar
 
 from msgspec.structs import replace
 
 from outcry.client import faults
 from outcry.client.amounts import Amount, number, plain
+from outcry.client.envelopes.expiry import ORDER_TIME_AHEAD_MS_MAX, bounded_time_ms
+from outcry.client.prices.limits import lacking, worst_ticks
 from outcry.client.trader import Trader
 from outcry.client.transport.pages import back_to
 from outcry.client.views import OrderView
@@ -52,8 +59,11 @@ class BotAccount:
         self._size = _setting(settings, "size", grid.size)
         self._position_max = _setting(settings, "position_max", grid.size)
         self._loss_max = _setting(settings, "loss_max", money)
-        has_price = settings.start_price != ""
-        self._start_price = _setting(settings, "start_price", grid.price) if has_price else None
+        self._start_price, self._buy_price_max, self._sell_price_min = (
+            None if getattr(settings, name) == "" else _setting(settings, name, grid.price)
+            for name in ("start_price", "buy_price_max", "sell_price_min")
+        )
+        self._priced_at: int | None = None  # the height of the state that gave the newest limits
         self._lifetime_ms = int(1_000 * max(ORDER_S, ORDER_ROUNDS * settings.interval_s))
         self._open: list[OrderView] = []
         self._now_ms, self._status_ms, self._price = 0, 0, Decimal(0)
@@ -88,7 +98,8 @@ class BotAccount:
     async def count(self) -> None:
         """Count and store what its orders have traded."""
         trader, record = self.trader, self.record
-        self._now_ms = (await trader.status()).time_ms
+        told_ms = (await trader.status()).time_ms
+        self._now_ms = bounded_time_ms(trader.genesis, told_ms, ORDER_TIME_AHEAD_MS_MAX)
         read = partial(trader.account_orders, trader.address, market=self.grid.symbol, closed=True)
         orders = await back_to(record.height, trader._nodes, read, lambda one: one.position)
         base, cash = record.on_outcry, record.cash
@@ -100,9 +111,13 @@ class BotAccount:
         if base or cash:
             self.report_result("traded", place="outcry", base=plain(base), quote=plain(cash))
 
-    async def view(self) -> BotView:
-        """Count, and read the market. Errors: `NoPrice`."""
+    async def view(self, outside: Fraction | None = None) -> BotView:
+        """Count, and read the market. `outside` is the price on the chain, if that is known.
+
+        Errors: `NoPrice`, and those of `_price_limits`.
+        """
         await self.count()
+        buy_price_max, sell_price_min = await self._price_limits(outside)
         trader, grid, resting = self.trader, self.grid, self.resting
         book = await trader.book(grid.symbol)
         own_bids = {one.price: one.lots for one in resting if one.lots > 0}
@@ -134,7 +149,27 @@ class BotAccount:
             size=self._size,
             base_funds=free.get(market.base, 0) // market.lot_units + sum(own_asks.values()),
             quote_funds=free.get(market.quote, 0) // market.tick_units + reserved,
+            buy_price_max=buy_price_max,
+            sell_price_min=sell_price_min,
         )
+
+    async def _price_limits(self, outside: Fraction | None) -> tuple[float, float]:
+        """The highest price of a purchase, and the lowest of a sale.
+
+        Errors: `LimitNeeded` while no node proves a mark; `InvalidBotFile` if the market has none.
+        """
+        highest, lowest = self._buy_price_max, self._sell_price_min
+        limits, grid = self.trader._limits, self.grid
+        if (highest and lowest) or await limits.is_development():
+            return highest or inf, lowest or 0
+        trusted = await limits.trusted_price(grid.market)
+        self._priced_at = trusted.height if trusted else None
+        if price := trusted.price if trusted else outside:
+            return highest or worst_ticks(price, Side.BUY), lowest or worst_ticks(price, Side.SELL)
+        market, own = self.trader._known[grid.market], "buy_price_max and sell_price_min"
+        if limits.signed.covers(market.base, market.quote):
+            raise faults.LimitNeeded(lacking(grid.symbol), "trade meanwhile", own, own)
+        raise InvalidBotFile(f"{grid.symbol} has no signed price; set {own} in the bot's file")
 
     def check_loss(self) -> None:
         """Stop the bot once its loss has reached the limit.
@@ -158,6 +193,7 @@ class BotAccount:
             side, mode = Side.BUY if lots > 0 else Side.SELL, SelfTrade.CANCEL_INCOMING
             order = Place(grid.market, side, ticks, abs(lots), lifetime, mode, record.next_id())
             places.append(PlaceUntil(order, until_ms))
+            self.trader._limits.note(places[-1], self._priced_at)
             size, price = grid.size_text(order.size), grid.price_text(ticks)
             self.report("order", side=side.name.lower(), size=size, price=price)
         if self.is_dry:

@@ -6,6 +6,7 @@ the stored position, so after a partial fill, a failure or a restart it trades j
 
 from contextlib import suppress
 from decimal import Decimal
+from fractions import Fraction
 
 from outcry.client.evm.chain import COIN
 from outcry.client.faults import ClientFault
@@ -45,6 +46,18 @@ class ArbitrageStrategy(BotStrategy):
         self._quote = routing.tokens.at(contracts[market.quote].address)
         self._lot, self._tick = grid.size_step, grid.price_step * grid.size_step
         self._failure: HedgeFailed | None = None
+        self._outside_price: Fraction | None = None
+
+    async def view(self) -> BotView:
+        """Read the market. If the chain is away, its last price limits a hedge on Outcry."""
+        try:
+            if price := await self._routing.price(self._base, self._quote):
+                per_lot = Fraction(price) * self._units(self._lot)
+                self._outside_price = per_lot / Fraction(self._tick.scaleb(self._quote.decimals))
+        except ClientFault:
+            if self._outside_price is None:
+                raise
+        return await self.account.view(self._outside_price)
 
     async def trade(self, view: BotView) -> None:
         """Begin an arbitrage if the last one is hedged and its own hedge works in a simulation."""
@@ -77,7 +90,7 @@ class ArbitrageStrategy(BotStrategy):
             with suppress(faults.UnknownSwap):  # it has never begun
                 self._count(await self._routing.stop(record.swap))
             record.swap = ""
-        view = await account.view()
+        view = await self.view()
         if not self._is_exposed or record.pending or account.resting:
             return
         lots, slippage = float(-record.position / self._lot), self._settings.slippage_percent

@@ -38,10 +38,14 @@ class BotView:
     size: int
     base_funds: float
     quote_funds: float
+    buy_price_max: float = inf
+    sell_price_min: float = 0
 
     def allowed(self, order: BotOrder) -> BotOrder:
         """The part of an order that the limits and the funds allow; it may have no lots."""
         side = BUY if order.lots > 0 else SELL
+        if order.price > self.buy_price_max if side == BUY else order.price < self.sell_price_min:
+            return BotOrder(0, order.price)
         funds = self.quote_funds / order.price if side == BUY else self.base_funds
         most = min(abs(order.lots), self.size, self.position_max - side * self.position, funds)
         return BotOrder(side * max(0, floor(most)), order.price)

@@ -8,10 +8,17 @@ import trio
 
 from outcry.client.faults import ClientFault
 from outcry.exchange.types.faults import KeyNotAuthorized, UnknownAccount
-from outcry.routing.bots.faults import HedgeFailed, LossLimitReached
+from outcry.routing.bots.faults import HedgeFailed, InvalidBotFile, LossLimitReached
 from outcry.routing.faults import RecordUnusable
 
-_FATAL = HedgeFailed, KeyNotAuthorized, LossLimitReached, RecordUnusable, UnknownAccount
+_FATAL = (
+    HedgeFailed,
+    InvalidBotFile,
+    KeyNotAuthorized,
+    LossLimitReached,
+    RecordUnusable,
+    UnknownAccount,
+)
 
 
 class EventSink(Protocol):

@@ -58,7 +58,7 @@ async def open_account(
 async def run_round(strategy: BotStrategy) -> None:
     """Look at the market once, and trade. Errors: `LossLimitReached`, and any of a node."""
     account = strategy.account
-    view = await account.view()
+    view = await strategy.view()
     if not account.record.swap:  # else the result is not known yet, and the round only hedges
         account.check_loss()
     if not account.record.pending:

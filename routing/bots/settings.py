@@ -21,7 +21,10 @@ Span = Annotated[int, Meta(ge=1, le=100_000)]
 class BotSettings(
     msgspec.Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, tag_field="strategy"
 ):
-    """The settings of all strategies. `start_price` counts until the market has one."""
+    """The settings of all strategies. `start_price` counts until the market has one.
+
+    `buy_price_max` and `sell_price_min` take the place of the limits around a signed price.
+    """
 
     market: str
     size: Quantity
@@ -29,6 +32,8 @@ class BotSettings(
     loss_max: Quantity
     interval_s: Interval = 2.0
     start_price: Quantity = ""
+    buy_price_max: Quantity = ""
+    sell_price_min: Quantity = ""
 
 
 class MakerSettings(BotSettings, frozen=True, tag="market-making"):

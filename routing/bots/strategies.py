@@ -16,6 +16,10 @@ class BotStrategy(ABC):
 
     account: BotAccount
 
+    async def view(self) -> BotView:
+        """Count, and read the market. Errors: those of `BotAccount.view`."""
+        return await self.account.view()
+
     @abstractmethod
     async def trade(self, view: BotView) -> None:
         """Do one round. No order is pending, and the loss is within its limit."""

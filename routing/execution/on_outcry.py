@@ -2,6 +2,7 @@
 
 An envelope has no deadline in seconds. If it must not trade any more, one without an effect takes
 its nonce. A part that has failed is traded again, so one node's word for that is not enough.
+Later slices make up for what a part has not traded, so proofs also bound the amounts of its fill.
 """
 
 from contextlib import suppress
@@ -13,13 +14,14 @@ import trio
 from msgspec.structs import replace
 
 from outcry.client.envelopes.intents import Intent, read_envelope
+from outcry.client.envelopes.proofs import ProvenAccount
 from outcry.client.envelopes.submission import EXECUTED, LIFETIME_BLOCKS
 from outcry.client.faults import ClientFault, OutcomeUnknown, RefusedByNode
 from outcry.client.orders.payments import WITNESSES_MIN
 from outcry.client.store import RecordStore
 from outcry.client.transport.http import BUSY
 from outcry.client.views import EnvelopeView, OrderView
-from outcry.exchange.envelope import envelope_id, sign_envelope
+from outcry.exchange.envelope import Scope, envelope_id, sign_envelope
 from outcry.exchange.types.actions import Together
 from outcry.exchange.types.faults import Expired, NonceUsed
 from outcry.features.amm.types.actions import Convert
@@ -48,8 +50,8 @@ _CONTRADICTED = "one node says that it has failed, but the account has less of t
 class SignedConversion(msgspec.Struct, frozen=True):
     """An envelope that may have been sent. `signer` is its network, account and trading key.
 
-    `held` are the token that it sells, and the account's proven units of that before. It
-    `is_given_up` if nobody could tell whether it has traded.
+    `held` are the token that it sells, and the account's proven units of that before; `owned` are
+    those of the token that it buys. It `is_given_up` if nobody could tell whether it has traded.
     """
 
     signer: tuple[bytes, bytes, bytes]
@@ -58,6 +60,7 @@ class SignedConversion(msgspec.Struct, frozen=True):
     last_valid: int
     held: tuple[int, int] | None = None
     is_given_up: bool = False
+    owned: tuple[int, int] | None = None
 
     @property
     def id(self) -> bytes:
@@ -107,24 +110,32 @@ class OutcryExecutor:
         raise TradePending(f"{name} is still open: {reason}")
 
     async def _send(self, context: PartContext) -> None:
-        """Sign and send the conversion. Its record stays, unless a refusal ends the swap."""
+        """Sign and send the conversion. Its record stays, unless the key cannot trade.
+
+        A node can pass on what it refuses, so after any other refusal the nonce has to be taken.
+        """
 
         def store(wire: bytes) -> None:
             context.check()
             signed = read_envelope(wire)
             record = SignedConversion(self._signer, wire, signed.nonce, signed.last_valid, held)
+            record = replace(record, owned=(bought, before.units(bought)))
             self._records.put(key, record)
 
         context.check()
         trader, key = self._trader, _key(context.part)
         before = await trader._proofs.existing(trader.address)  # it waits, so before the route
+        owner = await trader._proofs.existing(before.owner) if before.subaccount else before
         action = await self._conversion(context.part.order)
+        bought = self._venue.number(context.part.order.buy)
         held = action.token, before.units(action.token)
         intent = Intent(trader._submitter, [action], LIFETIME_BLOCKS, on_signed=store)
         try:
             sent = await trader._renewing(partial(trader._submitter.submit, intent))
         except ClientFault as fault:
-            if isinstance(fault, RefusedByNode) and fault.code not in BUSY:
+            known = owner.key(self._signer[2])
+            can_trade = known is not None and bool(known.scope & Scope.TRADE)
+            if isinstance(fault, RefusedByNode) and fault.code not in BUSY and not can_trade:
                 self._records.remove(key)
             if not self.has_signed(context.part):
                 raise
@@ -140,7 +151,7 @@ class OutcryExecutor:
         Errors: `OutcomeUnknown`, and the part is given up, if the account has less than before.
         """
         proofs, address = self._trader._proofs, self._trader.address
-        await proofs.state()  # a new one, and no later proof is older
+        await proofs.existing(self._trader.genesis.exchange.fee_account)  # no later proof is older
         owner = await proofs.owner_of(address)
         if owner.height <= signed.last_valid and not owner.has_used(self._signer[2], signed.nonce):
             return False
@@ -171,7 +182,7 @@ class OutcryExecutor:
         """The fill, or None while there may yet be one. Errors: `TradeFailed`."""
         status = await self._status(signed.id)
         if status is not None and status.state in EXECUTED and not status.rejections:
-            return await self._fill(signed)
+            return await self._fill(signed, context.part.order)
         if status is not None and status.state in {*EXECUTED, "rejected"}:
             failure = f"was rejected: {status.message}"
         elif status is not None and (await self._trader.status()).height <= signed.last_valid:
@@ -226,13 +237,28 @@ class OutcryExecutor:
         status = await self._status(signed.id)
         return (status is None or status.state == "accepted") and trader.endpoints[0] == node
 
-    async def _fill(self, signed: SignedConversion) -> SwapFill | None:
-        """What the first order of the conversion gave, and what the last one got."""
+    async def _fill(self, signed: SignedConversion, order: SwapOrder) -> SwapFill | None:
+        """What the first order of the conversion gave, and what the last one got.
+
+        It is no better than the change of the proven balances, and no worse than the order.
+        """
         if not (orders := await self._trader.placed_by(signed.id)):
             return None  # the node that has answered is behind
+        proofs, address = self._trader._proofs, self._trader.address
+        owner = await proofs.owner_of(address)
+        if not owner.has_used(self._signer[2], signed.nonce):
+            return None
+        after = owner if owner.address == address else await proofs.existing(address)
         sold, bought = self._amounts(orders[0])[0], self._amounts(orders[-1])[1]
+        if signed.held and signed.owned:
+            lost, gained = -self._change(after, *signed.held), self._change(after, *signed.owned)
+            sold, bought = max(sold, lost), min(bought, gained)
+        sold, bought = min(sold, order.sold_max), max(bought, order.bought_min)
         time_s = orders[-1].time_ms // 1000
         return SwapFill("outcry", self._trader.address, sold, bought, signed.id, time_s)
+
+    def _change(self, account: ProvenAccount, token: int, before: int) -> int:
+        return (account.units(token) - before) * self._venue.scale(token)
 
     def _amounts(self, order: OrderView) -> tuple[int, int]:
         market, scale = self._trader._known.find(order.market)[1], self._venue.scale

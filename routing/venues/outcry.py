@@ -136,6 +136,12 @@ class OutcryVenue(Venue):
         """The units of a token's contract that make one unit on Outcry."""
         return self.trader.known_tokens.contracts[number].scale
 
+    def number(self, token: ChainToken) -> int:
+        """The number on Outcry of a token that has a pool there."""
+        number = self._number(self._tokens.pooled(token))
+        assert number is not None, "it has a pool"
+        return number
+
     def _number(self, pooled: bytes) -> int | None:
         addresses = (pooled, COIN) if pooled == self._tokens.wrapped else (pooled,)
         contracts = self.trader.known_tokens.contracts

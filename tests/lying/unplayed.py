@@ -49,15 +49,15 @@ UNPLAYED = {
     """,
     "Its own tests run it through a lying node.": "outcry connector *, outcry page",
     "It speaks to the chain or to a state's operator, not to a node.": """
-        outcry devnet faucet, outcry exit*, outcry settlement *, outcry state *
+        outcry devnet faucet, outcry exit*, outcry settlement *, outcry state *, outcry swap approve
     """,
     "The search has no world with proving keys, solvers, provers, issuers or other exchanges.": """
         credentials.show, crosschain.*, funds.allocate, funds.join, funds.release,
-        loans.liquidate_exposed, notes.shield, proven.*, routing.*,
-        outcry bot, outcry credential show, outcry crosschain *, outcry fund *, outcry gas,
+        loans.liquidate_exposed, notes.shield, proven.*,
+        outcry credential show, outcry crosschain *, outcry fund *, outcry gas,
         outcry lend *, outcry loan add, outcry loan borrow, outcry loan liquidate,
-        outcry loan open, outcry loan repay, outcry loan take-out, outcry portfolio rebalance,
-        outcry private *, outcry proven *, outcry quote, outcry solver *, outcry swap *,
+        outcry loan open, outcry loan repay, outcry loan take-out,
+        outcry private *, outcry proven *, outcry solver *,
         outcry wallet addresses, outcry wallet rebalance, outcry wallet send, outcry wallet shield
     """,
     "The only validator's vote takes effect at once, and changes the world for later calls.": """

@@ -2,14 +2,24 @@
 
 from dataclasses import replace
 
-from tests.lying.scenarios import marketplace, money, orders, products, services, staking, vault
+from tests.lying.scenarios import (
+    marketplace,
+    money,
+    orders,
+    products,
+    routing,
+    services,
+    staking,
+    vault,
+)
 
 # Calls that take long to prepare are drawn less often, and so are commands, which use the SDK.
 _WEIGHTS = {money: 4, orders: 4, products: 2, services: 1, staking: 1, marketplace: 0.5, vault: 0.2}
+_WEIGHTS |= {routing: 1}
 _OF_COMMANDS = 0.25
 
 SCENARIOS = [
-    replace(one, weight=weight * (_OF_COMMANDS if one.is_command else 1))
+    replace(one, weight=weight * one.weight * (_OF_COMMANDS if one.is_command else 1))
     for group, weight in _WEIGHTS.items()
     for one in group.SCENARIOS
 ]
