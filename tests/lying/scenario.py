@@ -47,6 +47,7 @@ class Scenario:
     call       is given a trader at the lying node, and a `Submission` that it returns is confirmed;
                or the words of a command, with `{friend}`, `{number}`, `{folder}` and `{made}`
     before     prepares it through the honest node
+    after      is what the user then does through the honest node, however the call has ended
     intent     what the user means; by default exactly what happens through an honest node
     free       the fields of actions in which a call may then differ from an honest one
     rough      those in which it may differ by the room that a signed price leaves
@@ -64,6 +65,7 @@ class Scenario:
     call: Call | str
     _: KW_ONLY
     before: Call | None = None
+    after: Call | None = None
     intent: Intent | Callable[[User], Intent] | None = None
     free: Collection[str] = ()
     rough: Collection[str] = ()
@@ -136,6 +138,16 @@ class Scenario:
         except Exception as error:  # noqa: BLE001  # guard: a crash is judged like any other end
             return Ending("crash", "".join(traceback.format_exception(error)))
         return Ending(DONE)
+
+    def finish(self, user: User) -> None:
+        """Do what comes after the call."""
+
+        async def finish(after: Call) -> None:
+            async with user.world.honestly(user.wallet) as trader:
+                await after(trader, user)
+
+        if self.after is not None:
+            trio.run(finish, self.after)
 
     def told(self, ending: "Ending") -> Told:
         """Return what the program has vouched for."""

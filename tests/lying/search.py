@@ -106,6 +106,7 @@ class Search:
                     ending = replace(scenario.play(user), is_certain=False)
         finally:
             world.liar.script = honest
+        scenario.finish(user)
         findings = world.judge.close(case, scenario.told(ending))
         self._calls += 1
         return Result(
@@ -119,7 +120,8 @@ class Search:
 
     def world_for(self, scenario: Scenario) -> World:
         """Return the present world, or a new one if that is old or of the wrong kind."""
-        if self._kind != scenario.world_kind or self._calls >= CALLS_PER_WORLD_MAX:
+        is_spent = self._world is None or self._world.is_spent or self._calls >= CALLS_PER_WORLD_MAX
+        if is_spent or self._kind != scenario.world_kind:
             self._stack.close()
             opening = scenario.opens() if scenario.opens else open_world(vault=scenario.needs_vault)
             self._world = self._stack.enter_context(opening)

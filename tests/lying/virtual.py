@@ -9,7 +9,7 @@ the liar, its node and that node's chain. Streams still use the liar's socket.
 """
 
 import time
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Collection
 from contextlib import ExitStack
 from itertools import count
 from typing import Any, Final, Self
@@ -40,9 +40,18 @@ class Abandoned(BaseException):
 
 
 class VirtualTime:
-    """Replaces clocks and HTTP transports in this process, for the duration of a `with` block."""
+    """Replaces clocks and HTTP transports in this process, for the duration of a `with` block.
 
-    def __init__(self, liar: LyingNode) -> None:
+    Requests also reach the `endpoints`. Others act in `meanwhile`, before the node's time passes.
+    """
+
+    def __init__(
+        self,
+        liar: LyingNode,
+        endpoints: Collection[str] = (),
+        meanwhile: Callable[[], None] = lambda: None,
+    ) -> None:
+        self._endpoints, self._meanwhile = endpoints, meanwhile
         self._liar, self._node = liar, liar.node
         self._real_run = trio.run
         self._ticks = count()
@@ -105,6 +114,7 @@ class VirtualTime:
             clock.jump(min(max(due_s, clock.current_time() * OVERSLEEP), PATIENCE_S_MAX))
             if (behind_s := clock.current_time() - followed_s) >= max(1, followed_s / 2):
                 step_s = min(behind_s, NODE_STEP_S_MAX)
+                self._meanwhile()
                 self._node.wait_for_vault()
                 self._node.advance(step_s, step=step_s)
                 followed_s += behind_s
@@ -128,7 +138,7 @@ class VirtualTime:
         if self._requests > REQUESTS_MAX:
             raise Abandoned
         body, origin = await given.aread(), f"http://{given.url.netloc.decode()}"
-        if self._node.evm and self._node.evm.startswith(origin):
+        if any(url.startswith(origin) for url in (self._node.evm, *self._endpoints)):
             sent = httpx.Request(given.method, given.url, headers=given.headers, content=body)
             response = self._chain.handle_request(sent)
             return httpx.Response(response.status_code, content=response.read())

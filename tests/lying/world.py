@@ -80,10 +80,17 @@ class World:
         self.network = liar.network
         self.variables: dict[str, str] = {}
         """Further environment variables of commands."""
+        self.endpoints: list[str] = []
+        """Further servers of this process that programs may reach."""
+        self.is_spent = False
+        """Whether the next call needs a new world."""
         self._numbers = count(1)
         self._funded: list[Wallet] = []
         self._shared: dict[object, Any] = {}
         self.maker, self.thief, self.friend = (Wallet.create() for _ in range(3))
+
+    def meanwhile(self) -> None:
+        """Let others act while the user's program waits."""
 
     def new_user(self) -> User:
         """Return a user with `FUNDS`, whose wallet has not yet met the network."""
@@ -160,7 +167,7 @@ def world_around(node: LocalNode, folder: Path, kind: type[World] = World) -> It
         stack.enter_context(patch.object(CheckpointSchedule, "wants_checkpoint", lambda *_: True))
         liar = stack.enter_context(LyingNode(node))
         world = kind(liar, stack.enter_context(kind.judging(liar)), folder)
-        stack.enter_context(VirtualTime(liar))
+        stack.enter_context(VirtualTime(liar, world.endpoints, world.meanwhile))
         trio.run(world.populate)
         yield world
 
