@@ -72,10 +72,12 @@ class _Priced(NamedTuple):
 
 def worst_ticks(price: Fraction | int, side: Side, room_ppm: int = ROOM_PPM) -> int:
     """The worst price on the grid within `room_ppm` of `price`; the next tick if none is."""
-    room = Fraction(price * room_ppm, PPM)
+    ticks, parts = price.as_integer_ratio()  # every market order comes here, and fractions are slow
     if side is Side.BUY:
-        return min(max(floor(price + room), ceil(price)), PRICE_TICKS_MAX)
-    return min(max(min(ceil(price - room), floor(price)), 1), PRICE_TICKS_MAX)
+        highest = ticks * (PPM + room_ppm) // (parts * PPM)
+        return min(max(highest, ceil(price)), PRICE_TICKS_MAX)
+    lowest = -(ticks * (room_ppm - PPM) // (parts * PPM))
+    return min(max(min(lowest, floor(price)), 1), PRICE_TICKS_MAX)
 
 
 def worst_rate(trusted: Trusted, slippage_ppm: int) -> Fraction:

@@ -18,6 +18,7 @@ from outcry.primitives.runtime.durable import replace_file, sync_directory
 
 FORMAT: Final = "outcry/routing-record/1"
 RECORD_BYTES_MAX: Final = 64 << 20  # a larger file counts as damaged
+_FOLDER_ATTEMPTS_MAX: Final = 2
 
 FaultFactory = Callable[[str], Fault]
 T = TypeVar("T")
@@ -144,10 +145,11 @@ class RecordFolder:
 
 def create_with_folder(path: Path, create: Callable[[Path], T]) -> T:
     """Create a file and its folder, which another program may remove while it is empty."""
-    with suppress(FileNotFoundError):
-        _make_folder(path.parent)
-        return create(path)
-    _make_folder(path.parent)
+    for _ in range(_FOLDER_ATTEMPTS_MAX):
+        with suppress(FileNotFoundError):
+            return create(path)
+        with suppress(FileNotFoundError):
+            _make_folder(path.parent)
     return create(path)
 
 
