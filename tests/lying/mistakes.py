@@ -73,7 +73,7 @@ MISTAKES = {
     "unproved-name": Mistake(
         "pay (by name)", "receiver", NamesViewer._prove, " and proven.name == name", ""
     ),
-    "unpinned-network": Mistake("pay", "network", is_pinned, "_read_pin(wallet)", "None"),
+    "unpinned-network": Mistake("buy", "network", is_pinned, "_read_pin(wallet)", "None"),
     "scope-from-the-node-at-renewal": Mistake(
         "buy (with an expired key)",
         "rights",
