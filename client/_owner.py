@@ -7,7 +7,7 @@ from outcry.client.envelopes.submission import Submission
 from outcry.client.genesis import check_receiver
 from outcry.client.orders.payments import Payments
 from outcry.client.views import AccountView
-from outcry.exchange.types.actions import CloseAccount, Pay, Transfer
+from outcry.exchange.types.actions import CloseAccount, Pay, Refer, Transfer
 from outcry.exchange.types.subaccounts import subaccount_address
 
 
@@ -44,6 +44,10 @@ class Owner(Payments):
         check_receiver(self.genesis, to, self.known_tokens)
         action = Pay(number, amounts.units(amount, parameters), to)
         return await self._send_noted([action], another=another)
+
+    async def refer(self, referrer: bytes) -> Submission:
+        """Set this account's referrer. You can do this only once, before the first trade."""
+        return await self.batch([Refer(referrer)])
 
     async def close_account(self) -> Submission:
         """Close the account: cancel its orders, revoke its keys and move its tokens out.

@@ -1,47 +1,6 @@
 """Errors between a trader's program, a node and the EVM chain.
 
-RemoteFault
-  ClientFault           E440  the base class
-    RefusedByNode       E441  a node refused; `code`, `sentence` and `advice` are the node's
-      OrderRejected     E423  an action was rejected when it was executed; `code` says why
-    NodeUnreachable     E442  no node answered
-    NodeMisbehaved      E443  an answer does not follow the API
-    NetworkMismatch     E444  the node belongs to another network
-    ReceiptInvalid      E445  the receipt of an envelope has no valid signature
-    OutcomeUnknown      E446  an envelope was sent, and no node confirmed it
-      PaymentInDoubt    E584  the same payment was begun earlier, and no node shows it
-    Unanswered          E455  a request may have arrived, and no node answered
-    NotExecuted         E447  an envelope was not executed within the deadline
-    StreamBroken        E448  a subscription could not be resumed
-    BookDiverged        E449  the checksum of a book differs from the node's
-    AccountUnproven     E458  the node does not prove the state of an account
-    KeysUnproven        E492  the node does not prove the validators to which orders are sealed
-    ForgedMessage       E457  the node shows a message without its author's signature
-    FileUnproven        E466  the node sent something else than the requested file
-    NoSuchGroup         E459  this device has no private room of that name
-    NoChain             E464  an EVM endpoint is needed
-    ChainUnreachable    E450  no EVM endpoint answered
-    WrongChain          E454  the EVM endpoint serves another chain
-    ChainRefused        E451  the EVM endpoint refused a call or a transaction
-    Reverted            E452  a contract reverted a call or a transaction
-    Unmined             E453  a transaction was not mined within the deadline
-    Replaced            E414  another transaction was mined instead of the one that was sent
-    NotCredited         E456  a deposit was not credited within the deadline
-    TokenUnpayable      E334  the vault could not pay out a token
-    PaidToNobody        E426  money would go to an address that nobody has the key of
-    AmountOffGrid       E460  a number does not fit the steps of its market or token
-    UnknownSymbol       E461  the network has no such token or market
-    NoPrice             E469  the market has no price to follow
-    InvalidKey          E463  not a private key, or not an address
-    InvalidPhrase       E180  not a recovery phrase
-    AlreadyRunning      E570  another program of this wallet is doing the same work
-    RecordUnusable      E571  a record beside the wallet cannot be read or written
-    HistoryIncomplete   E634  no node or archive has all of the requested history
-LocalFault
-  WalletInvalid         E462  there is no wallet in that file
-  WalletExists          E465  a wallet would be overwritten
-  DeviceInUse           E468  another program has the file of private rooms open
-  AuthoritiesUnreadable E495  SSL_CERT_FILE names no file with certificates
+A `ClientFault` may come from any of them; a `LocalFault` concerns only files of this machine.
 """
 
 from collections.abc import Sequence

@@ -20,18 +20,15 @@ from typing import TYPE_CHECKING, Self
 
 import trio
 
-from outcry.answers.accounts import BalanceView
 from outcry.answers.files import FileView
 from outcry.answers.holdings import PNL_DAYS_MAX, OwnerHoldings
 from outcry.client import files
-from outcry.client._owner import Owner
 from outcry.client.aliases import TraderAliases
 from outcry.client.background import beside, shielded_beside
-from outcry.client.envelopes.intents import Intent
 from outcry.client.envelopes.joiner import Joiner
 from outcry.client.envelopes.joining import JOIN_S, JOIN_S_MAX
 from outcry.client.envelopes.proofs import Proofs
-from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission, Submitter
+from outcry.client.envelopes.submission import Submission, Submitter
 from outcry.client.envelopes.versions import VersionWatch
 from outcry.client.evm.chain import Chain
 from outcry.client.evm.network_pin import Naming, NetworkPin
@@ -39,7 +36,6 @@ from outcry.client.faults import AmountOffGrid, LimitNeeded, NoChain, NotExecute
 from outcry.client.files import Progress, no_progress
 from outcry.client.genesis import verified_genesis
 from outcry.client.ledger.reading import LedgerRequest, OwnerLedger, open_ledger
-from outcry.client.money import Money
 from outcry.client.operator import Operator
 from outcry.client.orders.cancelling import cancel_current
 from outcry.client.orders.hiding import check_order, commit_to, hide, send_reveal, wait_closed
@@ -47,18 +43,19 @@ from outcry.client.orders.keys import Keys
 from outcry.client.orders.offers import Offers
 from outcry.client.orders.payments import Unconfirmed
 from outcry.client.orders.renewal import Renewal
+from outcry.client.orders.sending import Sending
 from outcry.client.orders.switch import keep_alive
 from outcry.client.prices.limits import Limits, refuse_limit
 from outcry.client.talk import AllSaid, room_name, sign_talk
 from outcry.client.terms.accepting import AcceptingTerms
 from outcry.client.terms.guard import TermsApproval, TermsGuard
 from outcry.client.transport.http import BUSY_S, HttpStatistics, Nodes
-from outcry.client.viewer import ROWS_DEFAULT, open_nodes
-from outcry.client.views import FilesView, FillView, OrderView
+from outcry.client.viewer import open_nodes
+from outcry.client.views import FilesView, OrderView
 from outcry.client.wallet import Wallet, parse_address
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
-from outcry.exchange.types.actions import Action, Cancel, Commit, Place, Refer
-from outcry.exchange.types.faults import NoCommitments, UnknownOrder
+from outcry.exchange.types.actions import Action, Commit, Place
+from outcry.exchange.types.faults import NoCommitments
 from outcry.exchange.types.file_request import KeepFile, RemoveFile, sign_file_request
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.subaccounts import subaccount_address
@@ -84,7 +81,7 @@ class TraderStatistics:
     nonce_collisions: int
 
 
-class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms):
+class Trader(TraderAliases, Operator, Sending, Offers, Keys, AcceptingTerms):
     """A client that signs with a wallet, and also has every `Viewer` method.
 
     Create one with `connect`. It acts for the account at `address`, which is the wallet's main
@@ -327,6 +324,16 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
         other._is_insisting = True
         return other
 
+    def noting(self, on_signed: Callable[[Sequence[Action], bytes], None]) -> Self:
+        """Return a trader whose `batch` gives `on_signed` each envelope before it is sent.
+
+        This is for programs that keep their own records instead of using `once`. `on_signed` gets
+        the actions, also those of joined calls, and the signed bytes. If it raises, they stay here.
+        """
+        other = copy(self)
+        other._on_signed = on_signed
+        return other
+
     async def plan_withdraw_all(
         self, *, progress: Callable[[str, int, int], None] | None = None
     ) -> "WithdrawalPlan":
@@ -403,6 +410,9 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
             raise NotExecuted(identity, "waiting for its auction")
         return await send_reveal(self, reveal)
 
+    async def _bond_witnesses(self, account: bytes) -> set[str]:
+        return {node for one in self._namespaces() for node in await one._bond_witnesses(account)}
+
     @asynccontextmanager
     async def switch(self, seconds: float = SILENCE_S) -> AsyncIterator[None]:
         """Keep a dead man's switch armed for the duration of the `with` block.
@@ -416,129 +426,6 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
             yield
         await self.cancel_after(0)
 
-    async def expire_pending(self) -> int:
-        """Make sure that no envelope which the trading key has signed so far is executed later.
-
-        Call this after a crash or `OutcomeUnknown`. An order that the history lacks at the returned
-        height will never be placed, so you can safely send it again. Unlike `fence`, this leaves
-        open orders alone. It sends cancellations of no order, which appear as rejected.
-
-        Errors: any error from `batch` or `confirm`; then call it again.
-        """
-
-        async def cancel_nothing(market: int) -> int:
-            done = await self.wait_executed(await self.batch([Cancel(market, 0)]))
-            is_refused = any(code != UnknownOrder.code for _, code in done.rejections)
-            if is_refused and self._known[market].rules.reveal_ms:
-                self.check_actions(done, 1)  # it has not queued behind the orders that wait
-            return done.height or 0
-
-        await cancel_nothing(0)  # now earlier calls have their nonces, and ours are up to date
-        await (
-            self._submitter.nonces.fence()
-        )  # the next one pushes all earlier ones out of the window
-        for number, market in self._known.spot_markets().items():
-            if market.rules.reveal_ms:  # its actions can wait for an auction after their turn
-                await cancel_nothing(number)
-        return await cancel_nothing(0)
-
-    async def refer(self, referrer: bytes) -> Submission:
-        """Set this account's referrer. You can do this only once, before the first trade."""
-        return await self.batch([Refer(referrer)])
-
-    async def batch(
-        self, actions: Sequence[Action], *, lifetime_blocks: int = LIFETIME_BLOCKS
-    ) -> Submission:
-        """Sign up to 64 actions as one envelope, and submit it to a node.
-
-        The actions are executed in order, or expire after `lifetime_blocks` blocks. A rejected
-        action does not affect the others, unless the envelope contains `Together`. Each market
-        order is signed with a limit; see `worst_price`.
-
-        All signatures for this call have one nonce, so it is executed at most once. A second call
-        is a second intent; use `once` if you need to retry safely.
-
-        Errors: after `MalformedEnvelope` and `NotSent`, nothing was sent. `RefusedByNode` and
-        `NodeUnreachable` mean that nothing was executed, if the node is honest. After
-        `OutcomeUnknown` or `ReceiptInvalid`, the envelope may still be executed.
-        """
-        if self._is_insisting:
-            return await self.insist(actions)
-        if self._command is not None:
-            return await self._send_noted(actions, self._command[0])
-        actions = await self._prepared(actions)
-        if self._joiner is None:
-            return await self._send_envelope(actions, lifetime_blocks)
-        return await self._joiner.submit(
-            self.address, actions, lifetime_blocks, self._send_envelope
-        )
-
-    def noting(self, on_signed: Callable[[Sequence[Action], bytes], None]) -> Self:
-        """Return a trader whose `batch` gives `on_signed` each envelope before it is sent.
-
-        This is for programs that keep their own records instead of using `once`. `on_signed` gets
-        the actions, also those of joined calls, and the signed bytes. If it raises, they stay here.
-        """
-        other = copy(self)
-        other._on_signed = on_signed
-        return other
-
-    async def batch_with_nonce(self, actions: Sequence[Action], nonce: int) -> Submission:
-        """Like `batch`, but with the nonce of an earlier envelope, so at most one is executed."""
-        return await self._submit(await self._prepared(actions), LIFETIME_BLOCKS, nonce)
-
-    async def _prepared(self, actions: Sequence[Action]) -> Sequence[Action]:
-        await self._terms.check(actions)  # before a limit is shown in them, or calls are joined
-        return await self._limits.limited(actions, self.address)
-
-    async def _send_envelope(
-        self, actions: Sequence[Action], lifetime_blocks: int, refused: bytes = b""
-    ) -> Submission:
-        earlier = self._submitter.lately.find(refused)
-        return await self._submit(actions, lifetime_blocks, earlier.nonce if earlier else None)
-
-    async def _submit(
-        self, actions: Sequence[Action], lifetime_blocks: int, nonce: int | None
-    ) -> Submission:
-        intent = Intent(self._submitter, tuple(actions), lifetime_blocks, nonce)
-        intent.on_signed = self._on_signed and partial(self._on_signed, actions)
-        return await self._submit_intent(intent)
-
-    async def _bond_witnesses(self, account: bytes) -> set[str]:
-        return {node for one in self._namespaces() for node in await one._bond_witnesses(account)}
-
-    async def sign(
-        self, actions: Sequence[Action], *, lifetime_blocks: int = LIFETIME_BLOCKS
-    ) -> bytes:
-        """Sign an envelope with the next nonce, and return its bytes for `send_many`."""
-        return await self._submitter.sign(await self._prepared(actions), lifetime_blocks)
-
-    async def send_many(self, wires: Sequence[bytes]) -> list[Submission | RefusedByNode]:
-        """Send signed envelopes in as few requests as possible, and return a result for each.
-
-        To retry after an error, resend the same bytes. Never sign the actions again.
-        """
-        return await self._submitter.delivery.post_many(wires)
-
-    # What the account has and did
-
-    async def balances(self) -> list[BalanceView]:
-        """Return the account's free and reserved balances, in units.
-
-        `balances` covers the genesis tokens, and `all_balances` also covers tokens added later.
-        """
-        return (await self.account(self.address)).balances
-
-    async def all_balances(self) -> list[BalanceView]:
-        """See `balances`."""
-        return (await self.account(self.address)).all_balances
-
-    async def orders(
-        self, market: str | None = None, *, closed: bool = False, limit: int = ROWS_DEFAULT
-    ) -> list[OrderView]:
-        """Return open orders, newest first. Set `closed` to include closed orders."""
-        return await self.account_orders(self.address, market=market, closed=closed, limit=limit)
-
     async def cancel_order(self, market: str, order: int | str) -> OrderView:
         """Cancel an order, wait for the execution, and return the order with its final fills.
 
@@ -548,14 +435,6 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Keys, AcceptingTerms
         """
         await self.confirm(await cancel_current(self, market, order))
         return await self.find_order(market, order)
-
-    async def fills(self, market: str, *, limit: int = ROWS_DEFAULT) -> list[FillView]:
-        """Return the account's order book fills in one market, newest first.
-
-        Use `account_fills` to include private trades, auto-deleveraging and a market's final
-        settlement.
-        """
-        return await self.account_trades(self.address, market, limit=limit)
 
     # Talk
 

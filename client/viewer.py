@@ -24,15 +24,6 @@ from outcry.answers.holdings import (
     OwnerHoldings,
     ReferencePriceList,
 )
-from outcry.answers.markets import (
-    AllStatistics,
-    BookView,
-    Candles,
-    CandleView,
-    StatisticsView,
-    Trades,
-    TradeView,
-)
 from outcry.answers.settlement import ClaimView
 from outcry.client import amounts, views
 from outcry.client._features import ViewerFeatures
@@ -45,7 +36,8 @@ from outcry.client.markets.known_markets import PERPETUALS_VERSION, KnownMarkets
 from outcry.client.markets.rates import RateView, market_rates
 from outcry.client.namespace import Namespace
 from outcry.client.queries.account_orders import AccountOrderQueries
-from outcry.client.transport.pages import all_claims, span_parameters
+from outcry.client.queries.market_data import MarketDataQueries
+from outcry.client.transport.pages import all_claims
 from outcry.exchange.types.faults import NoStaking
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.primitives.text.times import Time, read_time
@@ -73,11 +65,10 @@ if TYPE_CHECKING:  # methods that need more than answers import it: see `client.
 
 _NO_BLOCKS = "E642"
 ROWS_DEFAULT = 100
-DEPTH_DEFAULT = 100
 CHECKED_DEPTH = 1_000  # levels of each side; `check_price` ignores further ones
 
 
-class Viewer(Listener, AccountOrderQueries, ViewerFeatures):
+class Viewer(Listener, AccountOrderQueries, MarketDataQueries, ViewerFeatures):
     """A read-only client for a network, which needs no wallet. Create one with `connect`.
 
     A call raises `NodeUnreachable`, `NodeMisbehaved` or `RefusedByNode` if no node returns a usable
@@ -355,24 +346,6 @@ class Viewer(Listener, AccountOrderQueries, ViewerFeatures):
         """Return the recipients of fees, and the total that each has received."""
         return await self._nodes.get("/v1/fees", views.FeesView)
 
-    async def market_statistics(self, market: str | None = None) -> list[StatisticsView]:
-        """Return 24-hour statistics for one market, or for all spot markets."""
-        if market is None:
-            found = await self._nodes.get("/v1/markets/statistics", AllStatistics)
-            return [*found.statistics, *found.later_statistics]
-        return [await self._nodes.get(f"{self._market(market)}/statistics", StatisticsView)]
-
-    async def book(
-        self, market: str, depth: int = DEPTH_DEFAULT, *, group: Amount | None = None
-    ) -> BookView:
-        """Return the order book, with the best `depth` price levels on each side.
-
-        Pass a price increment such as "0.05" as `group` to aggregate levels.
-        """
-        ticks = None if group is None else self.grid(market).price(group)
-        path = f"{self._market(market)}/book"
-        return await self._nodes.get(path, BookView, depth=depth, group=ticks)
-
     async def check_price(
         self, market: str, side: str, size: Amount, price: Amount | None = None
     ) -> PriceCheck | None:
@@ -386,64 +359,6 @@ class Viewer(Listener, AccountOrderQueries, ViewerFeatures):
         grid, book = self.grid(market), await self.book(market, 1 if price else CHECKED_DEPTH)
         lots, limit = signed_lots(side, grid.size(size)), 0 if price is None else grid.price(price)
         return await check_order(self, grid, (book.bids, book.asks), lots, limit)
-
-    async def trades(
-        self,
-        market: str,
-        *,
-        limit: int = ROWS_DEFAULT,
-        before: int | None = None,
-        after: int | None = None,
-        start_ms: Time | None = None,
-        end_ms: Time | None = None,
-    ) -> list[TradeView]:
-        """Return a market's trades, newest first.
-
-        With `after` or `start_ms`, this and other lists begin there, and come oldest first.
-        `end_ms` is exclusive.
-        """
-        span = span_parameters(after, start_ms, end_ms)
-        path = f"{self._market(market)}/trades"
-        return (await self._nodes.get(path, Trades, limit=limit, before=before, **span)).trades
-
-    async def candles(
-        self,
-        market: str,
-        interval: str = "1m",
-        *,
-        start_ms: Time | None = None,
-        end_ms: Time | None = None,
-        limit: int = ROWS_DEFAULT,
-        gapless: bool = False,
-    ) -> list[CandleView]:
-        """Return a market's OHLCV candles, oldest first.
-
-        If you omit `start_ms`, the most recent candles are returned. `end_ms` is exclusive.
-        With `gapless`, an interval without trades has a candle too, at the previous close.
-        """
-        start, end = (None if it is None else read_time(it) for it in (start_ms, end_ms))
-        given: dict[str, Any] = {"interval": interval, "from": start, "to": end}
-        given["gapless"] = "true" if gapless else None
-        path = f"{self._market(market)}/candles"
-        return (await self._nodes.get(path, Candles, limit=limit, **given)).candles
-
-    @asynccontextmanager
-    async def tape(
-        self, market: str, *, after: int | None = None
-    ) -> AsyncIterator[AsyncIterator[TradeView]]:
-        """Stream a market's trades in order, without gaps or duplicates.
-
-        The stream starts now, or after the trade with the number `after`.
-        """
-        from outcry.client.queries.tape import whole_tape
-
-        symbol = self.grid(market).symbol
-
-        async def read(first: int, count: int) -> list[TradeView]:
-            return (await self.trades(symbol, limit=count, before=first + count))[::-1]
-
-        async with self.stream("trades", market=symbol) as updates:
-            yield whole_tape(updates, read, after)
 
     async def account(self, address: bytes) -> views.AccountView:
         """Return an account's balances, keys and nonces."""
@@ -556,9 +471,6 @@ class Viewer(Listener, AccountOrderQueries, ViewerFeatures):
         It is called once for each stream and outage, and must not block. The stream goes on trying.
         """
         self._nodes.on_outage = hear
-
-    def _market(self, symbol: str) -> str:
-        return f"/v1/markets/{self._known.find(symbol)[1].symbol}"
 
 
 async def _export(nodes: Nodes, first: int, last: int) -> bytes:

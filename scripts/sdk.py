@@ -52,9 +52,12 @@ NAMESPACES = {  # each class with the attribute by which programs reach it
 CLASSES = [Viewer, Trader, *NAMESPACES, Chain, Private, ShieldedWallet, Routing, Stream, Listener]
 HEADINGS = {  # of the reference, by the class that has the methods
     "Viewer": "Reading: `Viewer` and `Trader`",
+    "MarketDataQueries": "Market data: `Viewer` and `Trader`",
     "AccountOrderQueries": "Orders and fills of any account: `Viewer` and `Trader`",
     "Listener": "Public chat: `Viewer` and `Trader`",
-    "Trader": "Connecting and signing: `Trader`",
+    "Trader": "Connecting: `Trader`",
+    "Sending": "Sending any actions",
+    "OwnAccountQueries": "Own balances, orders and fills",
     "Orders": "Orders",
     "Outcomes": "Outcomes",
     "Offers": "Private offers",

@@ -7,16 +7,13 @@ from secrets import token_hex
 
 import msgspec
 
-from outcry.answers.orders import ParentOrderView, WaitingOrderView
 from outcry.client.amounts import Amount, Grid, milliseconds, number, ppm
 from outcry.client.envelopes.expiry import ORDER_TIME_AHEAD_MS_MAX, bounded_time_ms
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission
 from outcry.client.faults import NoPrice
 from outcry.client.markets.words import side_of
 from outcry.client.orders.scaling import scale
-from outcry.client.transport.pages import span_parameters
-from outcry.client.viewer import ROWS_DEFAULT, Viewer
-from outcry.client.views import OrderList, OrderView
+from outcry.client.queries.own_account import OwnAccountQueries
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.types.actions import (
     ACTIONS_ITEMS_MAX,
@@ -46,16 +43,12 @@ from outcry.exchange.types.actions import (
 )
 from outcry.exchange.types.faults import InvalidOrder
 from outcry.exchange.types.genesis import PPM
-from outcry.primitives.secp256k1 import checksum_address
-from outcry.primitives.text.times import Time
 
 SLICE_S_DEFAULT = 10  # default time between slices; longer if they would be too many
 
 
-class Orders(Viewer):
+class Orders(OwnAccountQueries):
     """The methods of `Trader` that place orders. docs/trading/orders.md describes each kind."""
-
-    address: bytes
 
     @abstractmethod
     async def batch(
@@ -427,58 +420,6 @@ class Orders(Viewer):
         The timeout can range from 5 seconds to a day. Pass 0 to disable the switch.
         """
         return await self.batch([CancelAfter(milliseconds(seconds))])
-
-    async def find_order(self, market: str, order: int | str) -> OrderView:
-        """Return one of the account's orders by its number or client id; see `account_order`."""
-        return await self.account_order(self.address, market, order)
-
-    async def waiting_orders(self) -> list[WaitingOrderView]:
-        """Return the conditional orders that are waiting for their trigger, oldest first."""
-        return await self.account_waiting_orders(self.address)
-
-    async def order_numbers(self, market: str | None = None) -> list[int]:
-        """Return the numbers of the orders that `cancel_all` would cancel.
-
-        These are the account's open, waiting and parent orders, and its own private and backstop
-        offers.
-        """
-        markets = await self._order_markets()
-        wanted = None if market is None else self.grid(market).symbol
-        return sorted(number for number, symbol in markets.items() if wanted in (None, symbol))
-
-    async def _order_markets(self) -> dict[int, str]:
-        """Return the market of each of the `order_numbers`."""
-        address, most = self.address, OPEN_ORDERS_PER_ACCOUNT_MAX
-        markets = {it.order: it.market for it in await self.account_orders(address, limit=most)}
-        markets |= {it.order: it.market for it in await self.account_waiting_orders(address)}
-        markets |= {it.order: it.market for it in await self.account_parent_orders(address)}
-        offers = await self.account_offers(address)
-        markets |= {it.offer: it.market for it in offers if it.owner == "0x" + address.hex()}
-        if self.perpetuals.symbols():
-            margin, *_ = await self.perpetuals.account_margins(address)
-            markets |= {it.order: it.market for it in margin.backstops}
-        return markets
-
-    async def order_history(
-        self,
-        market: str | None = None,
-        *,
-        limit: int = ROWS_DEFAULT,
-        before: int | None = None,
-        after: int | None = None,
-        start_ms: Time | None = None,
-        end_ms: Time | None = None,
-    ) -> list[OrderView]:
-        """Return the account's order history, newest first, excluding untriggered orders."""
-        span = span_parameters(after, start_ms, end_ms)
-        symbol = None if market is None else self._known.find(market)[1].symbol
-        path = f"/v1/accounts/{checksum_address(self.address)}/orders"
-        parameters = {"status": "history", "market": symbol, "limit": limit, "before": before}
-        return (await self._nodes.get(path, OrderList, **parameters, **span)).orders
-
-    async def parent_orders(self) -> list[ParentOrderView]:
-        """Return the account's parent orders, such as TWAP and iceberg orders, oldest first."""
-        return await self.account_parent_orders(self.address)
 
 
 def exits_by_mark(

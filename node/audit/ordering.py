@@ -20,7 +20,7 @@ from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.audit.faults import CheckFailed
 from outcry.node.audit.replay import check_order, read_archive
 from outcry.node.execution.batch import Batch
-from outcry.node.execution.executor import sealed_in, verified_openings
+from outcry.node.execution.contents import sealed_in, verified_openings
 from outcry.node.genesis.document import agreement
 from outcry.node.orders.groups import Groups
 from outcry.node.validators.beacon import Seed, Seeds

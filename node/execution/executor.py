@@ -15,7 +15,7 @@ If a block raises `BlockFailed`, the exchange is half changed. The caller makes 
 stored blocks, and sets its `failed_height`: that one rehearses the block before it executes it.
 """
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import nullcontext
 from dataclasses import dataclass, replace
 
@@ -32,17 +32,15 @@ from outcry.exchange import (
     Observation,
     Refused,
     Reported,
-    SealedEnvelope,
-    Void,
     claimed,
     envelope_id,
     judge,
-    unsealed,
 )
 from outcry.exchange.due import NOW
 from outcry.exchange.protocol import decode_report
 from outcry.node.accounting.posting import BeforeBlock, before_block, with_postings
 from outcry.node.execution.batch import Batch, decode_batch
+from outcry.node.execution.contents import Openings, Verdicts, opened, sealed_in, verified_openings
 from outcry.node.execution.marks import (
     parts_mark,
     position_mark,
@@ -56,8 +54,7 @@ from outcry.node.execution.rehearsal import is_failure_of_block, rehearse
 from outcry.node.execution.state import State
 from outcry.node.execution.upgrading import KNOWN, check_known, starts_mark
 from outcry.node.faults import BlockFailed, StorageMismatch
-from outcry.node.orders.groups import Groups, Locked
-from outcry.node.orders.mempool import Mempool
+from outcry.node.orders.groups import Groups
 from outcry.node.supervision import Containing
 from outcry.node.telemetry.repetition import Repeated
 from outcry.node.validators.beacon import Seed
@@ -67,7 +64,6 @@ from outcry.primitives.evm.guard import SAME_TREE, decode_terms
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.prices import decode_prices, is_price_report
 from outcry.primitives.protocol_versions import BALLOTS_VERSION, RESPONSIVE_VERSION
-from outcry.primitives.sealing import BadOpening, BadSeal, Opening, verify_opening
 from outcry.storage import BlockRow, ChainRecord, Index
 
 log = structlog.get_logger(__name__)
@@ -76,9 +72,6 @@ CHECKPOINT_HEIGHTS = 10  # roots are signed every N heights, and for envelopes, 
 OBSERVATION_BYTES_MAX = 16_384
 REPLAY_BLOCKS_PER_READ = 256
 
-Verdicts = tuple[Admitted | Refused, ...]
-Openings = Mapping[bytes, Opening]
-"""The opening of each envelope that was sealed in a batch, by name."""
 NOTHING_SEALED: Openings = {}
 NO_PROOFS: Mapping[bytes, bool] = {}
 
@@ -459,66 +452,3 @@ class Execution:
             self.observations_refused += 1
             log.warning("observation_refused", code=fault.code, reason=fault.sentence)
             return None
-
-
-def sealed_in(verdicts: Iterable[Admitted | Refused], seeds: Iterable[Seed]) -> dict[bytes, Locked]:
-    """What was sealed in a batch and is opened with it, by name."""
-    found: dict[bytes, Locked] = {
-        verdict.id: verdict.transaction
-        for verdict in verdicts
-        if isinstance(verdict, Admitted) and isinstance(verdict.transaction, SealedEnvelope)
-    }
-    return found | {seed.context: seed for seed in seeds}
-
-
-def verified_openings(
-    proofs: Mapping[bytes, bytes], sealed: Mapping[bytes, Locked], epoch: int, groups: Groups
-) -> Openings:
-    """What the proofs in a batch of `epoch` show of all that is `sealed` in it; each is checked.
-
-    Errors: `BadOpening`, also where a proof has nothing to prove.
-    """
-    found = {
-        name: verify_opening(locked.sealed, locked.context, group, proofs.get(name, b""))
-        for name, locked, group in groups.openable(sealed.items(), epoch)
-    }
-    if not proofs.keys() <= found.keys():
-        raise BadOpening("there is a proof for an envelope that was not sealed")
-    return found
-
-
-def opened(verdicts: Sequence[Admitted | Refused], openings: Openings) -> Verdicts:
-    """The verdicts once sealed envelopes are opened; one without an opening came too late for the
-    validators that it was sealed to."""
-    found: list[Admitted | Refused] = []
-    for verdict in verdicts:
-        if isinstance(verdict, Admitted) and isinstance(verdict.transaction, SealedEnvelope):
-            opening = openings.get(verdict.id)
-            if opening is None:
-                found.append(Void(verdict.id, BadSeal.code, verdict))
-            else:
-                found.append(unsealed(verdict, opening.plain))
-        else:
-            found.append(verdict)
-    return tuple(found)
-
-
-def missing(mempool: Mempool, ids: Sequence[bytes]) -> set[bytes]:
-    """The envelopes of a batch that are not at hand and must be fetched."""
-    return {name for name in ids if name not in mempool}
-
-
-def gather(
-    mempool: Mempool, ids: Sequence[bytes], fetched: Mapping[bytes, bytes], domain: Domain
-) -> tuple[tuple[bytes, ...], Verdicts]:
-    """Bytes and verdicts of a batch; `fetched` holds at least what is `missing`."""
-    wires, verdicts = [], []
-    for name in ids:
-        held = mempool.get(name)
-        if held is not None:
-            wires.append(held.wire)
-            verdicts.append(held.verdict)
-        else:
-            wires.append(fetched[name])
-            verdicts.append(judge(fetched[name], domain))
-    return tuple(wires), tuple(verdicts)

@@ -20,7 +20,8 @@ from outcry.consensus import Announced, Finalized, SetComputed, VersionInForce
 from outcry.consensus.upgrades import Upgrades
 from outcry.exchange import Admitted, Event, Exchange, Refused
 from outcry.node.agreement.interface import EventSink
-from outcry.node.execution.executor import NO_PROOFS, ExecutedBlock, Execution, Verdicts
+from outcry.node.execution.contents import Verdicts
+from outcry.node.execution.executor import NO_PROOFS, ExecutedBlock, Execution
 from outcry.node.execution.fee_shares import FeeShare, fee_shares, fee_totals
 from outcry.node.execution.feed import BlockUpdate, Feed
 from outcry.node.execution.recent_blocks import Checkpointed, RecentBlocks

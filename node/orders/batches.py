@@ -16,7 +16,7 @@ import trio
 
 from outcry.consensus import Finalized
 from outcry.node.agreement.driver import Driver
-from outcry.node.execution.executor import Verdicts, gather, missing, sealed_in
+from outcry.node.execution.contents import Verdicts, gather, missing, sealed_in
 from outcry.node.orders.groups import Groups
 from outcry.node.orders.mempool import Mempool
 from outcry.node.orders.unsealing import Unsealing

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import trio
 import trio.testing
 
-from outcry.node.execution.executor import sealed_in
+from outcry.node.execution.contents import sealed_in
 from outcry.node.keys import create_keys
 from outcry.node.orders.unsealing import Unsealing, _Batch
 from outcry.node.sync.requests import Sync

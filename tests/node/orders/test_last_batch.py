@@ -10,7 +10,7 @@ import pytest
 import trio
 from msgspec import structs
 
-from outcry.node.execution.executor import sealed_in
+from outcry.node.execution.contents import sealed_in
 from outcry.node.orders.unsealing import Unsealing
 from outcry.node.sync.requests import Sync
 from outcry.node.sync.server import SyncServer

@@ -3,7 +3,7 @@
 import pytest
 import trio
 
-from outcry.node.execution.executor import sealed_in
+from outcry.node.execution.contents import sealed_in
 from outcry.node.orders.groups import Groups
 from outcry.node.orders.punctuality import GRACE_MS, STALLED_MS
 from outcry.node.orders.unsealing import PATIENCE_MS

@@ -1,7 +1,7 @@
 """Validators judge who gave its shares in time, and who withheld them."""
 
 from outcry.consensus import SharesCounted
-from outcry.node.execution.executor import sealed_in
+from outcry.node.execution.contents import sealed_in
 from outcry.node.orders.punctuality import GRACE_MS, STALLED_MS
 from outcry.node.sync.wire import Shares
 from outcry.primitives import codec

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from outcry.exchange import admit
 from outcry.exchange.envelope import seal_envelope
 from outcry.exchange.types.receipt import sign_receipt, sign_receipts
-from outcry.node.execution.executor import sealed_in
+from outcry.node.execution.contents import sealed_in
 from outcry.node.orders.intake import Taken
 from outcry.node.orders.lane import Lane
 from outcry.node.orders.screening import Screening

@@ -16,7 +16,7 @@ from outcry.consensus.sequencer import BATCH_ITEMS_MAX
 from outcry.exchange import admit
 from outcry.exchange.envelope import seal_envelope
 from outcry.exchange.types.network import decode_node_record, group_of
-from outcry.node.execution.executor import sealed_in
+from outcry.node.execution.contents import sealed_in
 from outcry.node.keys import create_keys
 from outcry.node.orders import boxes, groups
 from outcry.node.orders.groups import Groups

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import trio
 
-from outcry.node.execution.executor import sealed_in
+from outcry.node.execution.contents import sealed_in
 from outcry.node.validators.beacon import Seeds, deal_seed, mix, seed_in
 from tests.node.orders.test_unsealing import COUNT, Hall
 

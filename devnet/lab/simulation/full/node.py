@@ -32,7 +32,8 @@ from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.agreement.driver import EVENTS_PER_FLUSH_MAX
 from outcry.node.agreement.flush import ENVELOPE_KIND, perform
 from outcry.node.agreement.recovery import HEIGHTS_PER_READ, recover_replica
-from outcry.node.execution.executor import Execution, gather, missing
+from outcry.node.execution.contents import gather, missing
+from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State
 from outcry.node.execution.upgrading import KNOWN
 from outcry.node.faults import VersionUnknown
