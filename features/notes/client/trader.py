@@ -44,10 +44,13 @@ class NotesTrader(NotesViewer, TraderNamespace):
         file = None if keys is None else Path(keys)
         await Prover(self._client._nodes, self._log(progress), file, progress).require()
 
-    async def shield(self, token: str, amount: Amount, *, memo: str = "") -> Submission:
+    async def shield(
+        self, token: str, amount: Amount, *, memo: str = "", another: bool = False
+    ) -> Submission:
         """Shield part of the free balance as a private note, to be spent with `notes.wallet`.
 
         The network fee is charged in addition to the amount. The account and the amount are public.
+        Like `Trader.pay`, this call is safe to retry, and `another=True` shields anew in any case.
 
         Errors: `NoPool`, `MemoTooLong`, `KernelMissing`; `ShieldedForOther` if the account is
         another owner's.
@@ -66,8 +69,10 @@ class NotesTrader(NotesViewer, TraderNamespace):
                 await self.keep_keys()
         except (NoProvingKeys, KeysNotSaved) as fault:
             log.warning("shielding_without_proving_keys", reason=str(fault))
-        viewing = viewing_key_of(self._client.wallet)
-        return await self._client.batch([shield(viewing, number, units, memo)])
+        client = self._client
+        action = shield(viewing_key_of(client.wallet), number, units, memo)
+        purpose = client._command[0] if client._command else f"shield {units} {number}"
+        return await client._send_noted([action], purpose, another=another)
 
     async def _explain(self, action: Action, code: str) -> tuple[str, str] | None:
         pool = self._client.genesis.exchange.pool
