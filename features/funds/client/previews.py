@@ -8,7 +8,7 @@ from typing import Final, NamedTuple, Self
 from outcry.client import amounts
 from outcry.client.amounts import Amount
 from outcry.client.evm.network_pin import NetworkPin
-from outcry.client.faults import AmountOffGrid, LimitNeeded
+from outcry.client.faults import AmountOffGrid, LimitNeeded, NodeMisbehaved
 from outcry.client.genesis import find_token
 from outcry.client.prices.benchmarks import read_reference
 from outcry.client.prices.limits import ROOM_PPM, lacking, market_lacking
@@ -32,6 +32,7 @@ from outcry.primitives.text.numerals import is_all
 
 IDLE_PPM_MAX: Final = 100_000  # of a fund's value; more: a warning
 FROM_MEAN_TICKS_MAX: Final = 488  # 5% between the pool's price and its mean; more: a warning
+OFFER_SLIPPAGES_MAX: Final = 3  # by which an offer exceeds its cost in a standard range; more: E525
 
 
 @dataclass(frozen=True)
@@ -89,22 +90,29 @@ class PurchaseRequest(NamedTuple):
         """What a repeated call has in common with it, whatever the price and the slippage."""
         return f"{self.fund} {self.units} {self.token}"
 
+    def side(self, fund: FundView) -> int:
+        """The place of its token in a pair, by default that of the quote token.
+
+        Errors: `FundUnavailable`, `AmountOffGrid`.
+        """
+        if not fund.assets().root:
+            raise FundUnavailable(f"the pool of fund {fund.fund} has no price")
+        if self.token not in (None, *tokens_of(fund)):
+            raise AmountOffGrid(f"fund {fund.fund} has other tokens; name one of its market")
+        return QUOTE if self.token is None else tokens_of(fund).index(self.token)
+
     def shares(self, fund: FundView, funds: Pair) -> int:
         """Its standard size now, for a buyer who can offer `funds`.
 
         Errors: `FundUnavailable`, `AmountOffGrid`, `DepositTooSmall`.
         """
-        assets, tokens = fund.assets(), tokens_of(fund)
-        if not assets.root:
-            raise FundUnavailable(f"the pool of fund {fund.fund} has no price")
-        if self.token not in (None, *tokens):
-            raise AmountOffGrid(f"fund {fund.fund} has other tokens; name one of its market")
+        side = self.side(fund)
         if self.units is None:
             shares = self._all_shares(fund, funds)
         elif self.token is None:
             shares = self.units
         else:
-            shares = shares_for(assets, self.units, tokens.index(self.token))
+            shares = shares_for(fund.assets(), self.units, side)
         if not _is_large_enough(fund, shares):
             advice = f"; try {least} shares" if (least := _least_size(fund)) else ""
             raise DepositTooSmall(
@@ -123,7 +131,7 @@ class PurchaseRequest(NamedTuple):
             return _least_size(fund)
         if self.token is None:
             return size
-        side = tokens_of(fund).index(self.token)
+        side = self.side(fund)
         return min(size, shares_for(fund.assets(), funds[side], side))
 
     def _largest_size(self, fund: FundView, funds: Pair) -> int:
@@ -151,26 +159,44 @@ async def limit_needed(
     """The limit that a purchase lacks, if only a node vouches for what it may pay.
 
     No proof shows what a share is worth. So the buyer names an amount, and the pool has to be near
-    a trusted price, which gives the offer that value.
+    a trusted price, which gives the offer that value. Errors: `NodeMisbehaved`.
     """
     limits, grid, root = viewer._limits, viewer.grid(fund.market), fund.assets().root
-    if (
-        request.token is None
-        and request.units is not None
-        and not await _is_development(viewer, wallet)
-    ):
+    market = viewer._known[grid.market]
+    if (market.base, market.quote) != tokens_of(fund):
+        raise NodeMisbehaved(viewer.endpoints[0], "a fund in a market of other tokens")
+    if reason := await _unbounded(viewer, wallet, request, fund, offer):
         amount = amounts.text(worth(root, offer, QUOTE), grid.quote)
         base, symbol = amounts.text(offer[0], grid.base), grid.quote.symbol
         terms = f"pay at most {base} {grid.base.symbol} and {grid.money_text(offer[1])}"
         own_amount = f'amount="{amount}", token="{symbol}"', f"{amount} {symbol} as the amount"
-        return LimitNeeded(lacking(f"shares of fund {fund.fund}"), terms, *own_amount)
+        return LimitNeeded(reason, terms, *own_amount)
     own = None if request.fair_price is None else grid.price(request.fair_price)
-    trusted, market = await limits.trusted_price(grid.market, own), viewer._known[grid.market]
+    trusted = await limits.trusted_price(grid.market, own)
     price = Fraction(root**2 * market.lot_units, market.tick_units << 192)
     room_ppm = max(ROOM_PPM, request.slippage_ppm)
     if trusted is None or abs(price - trusted.price) * PPM > trusted.price * room_ppm > 0:
         reason = market_lacking(grid, trusted, room_ppm)
         return pool_price_needed(reason, grid, max(1, round(price)))
+    return None
+
+
+async def _unbounded(
+    viewer: Viewer, wallet: Wallet | None, request: PurchaseRequest, fund: FundView, offer: Pair
+) -> str | None:
+    """Why the buyer's amount does not bound an offer, if it does not.
+
+    A repeated call keeps the size of the first, for which a node may have called shares cheap.
+    """
+    if request.units is None:
+        return None
+    if request.token is None:
+        is_free = await _is_development(viewer, wallet)
+        return None if is_free else lacking(f"shares of fund {fund.fund}")
+    offered = worth(fund.assets().root, offer, request.side(fund))
+    room_ppm = ROOM_PPM + OFFER_SLIPPAGES_MAX * request.slippage_ppm
+    if offered * PPM > request.units * (PPM + room_ppm):
+        return "the shares that were chosen for this amount may now cost more than it"
     return None
 
 

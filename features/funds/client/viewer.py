@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 from outcry.client.amounts import Amount
 from outcry.client.faults import NodeMisbehaved
 from outcry.client.namespace import Namespace
+from outcry.exchange.types.genesis import margin_token
 from outcry.features.funds.client.treasury import (
     RebalanceProposal,
     VaultTransaction,
@@ -74,7 +75,12 @@ class FundsViewer(Namespace):
 
     async def treasury(self) -> TreasuryView:
         """Return the treasury's account, free balances and allocations."""
-        return await self._query(queries.TREASURY)
+        held, client = await self._query(queries.TREASURY), self._client
+        if held.address is not None:
+            tokens = client.staking.token, margin_token(client.genesis.exchange)
+            if (held.stake_token, held.dollar_token) != tokens:
+                raise NodeMisbehaved(client.endpoints[0], "a treasury with other tokens")
+        return held
 
     async def allocation(
         self, fund: int, shares: Amount, *, stake: Amount = 0, dollars: Amount = 0

@@ -33,13 +33,16 @@ def test_the_monitor_answers_despite_a_busy_history_and_reads_it_later(alice, mo
 
 
 @pytest.mark.long
-def test_no_preview_names_other_tokens_than_the_log(alice, monkeypatch):
+def test_no_preview_names_other_tokens_than_the_log(alice, notes, monkeypatch):
+    notes.buy_shares(FUND, SIZE)
     true = views.fund_view
     monkeypatch.setattr(
         views, "fund_view", lambda *given: replace(true(*given), base_token=1, quote_token=0)
     )
-    with pytest.raises(NodeMisbehaved, match="tokens do not match"):
+    with pytest.raises(NodeMisbehaved, match="a market of other tokens"):
         alice.funds.join(FUND, SIZE // 10, 10, approve=lambda one: pytest.fail(str(one.fund)))
+    with pytest.raises(NodeMisbehaved, match="tokens do not match the log"):
+        notes.redeem_shares(FUND, SIZE, approve=lambda one: pytest.fail(str(one.fund)))
 
 
 @pytest.mark.long
