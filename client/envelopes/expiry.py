@@ -25,3 +25,11 @@ def bounded_time_ms(
     if genesis.exchange.chain_id in DEVELOPMENT_CHAINS:
         return told_ms
     return min(told_ms, time.time_ns() // 1_000_000 + ahead_ms)
+
+
+def believed_time_ms(genesis: NetworkGenesis, told_ms: int) -> int:
+    """`bounded_time_ms`, but also no further behind the machine's clock than it may be ahead."""
+    if genesis.exchange.chain_id in DEVELOPMENT_CHAINS:
+        return told_ms
+    earliest_ms = time.time_ns() // 1_000_000 - BLOCK_TIME_AHEAD_MS_MAX
+    return bounded_time_ms(genesis, max(told_ms, earliest_ms))

@@ -6,6 +6,7 @@ from typing import Final
 
 import trio
 
+from outcry.client.envelopes.expiry import believed_time_ms
 from outcry.client.envelopes.submission import Submission
 from outcry.client.namespace import TraderNamespace
 from outcry.exchange.money.conservation import DAY_MS
@@ -38,7 +39,8 @@ class CredentialsTrader(CredentialsViewer, TraderNamespace):
         if (number := numbers.get(issuer.fingerprint)) is None:
             raise UnknownIssuer(f"this key of {issuer.name} is not admitted")
         owner = client._submitter.holder
-        day = (await self.claims_of(owner)).time_ms // DAY_MS
+        # A proof for an earlier day would tell the node a higher age.
+        day = believed_time_ms(client.genesis, (await self.claims_of(owner)).time_ms) // DAY_MS
         claim = Claim(number, age, credential.country if country else None, day)
         impossible = f"no claim can show this; give an age of 0 to {AGE_YEARS_MAX}"
         self._check(ShowCredential(claim, bytes(CID_BYTES), 0), impossible)
