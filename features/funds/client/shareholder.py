@@ -97,7 +97,7 @@ class Shareholder(Spender):
         async with self._turn:
             with Begun(kind, files, self._viewing, wanted) as begun:
                 yield begun
-                begun.end()
+                begun.settle()
 
     async def _relayer_pairs(self, fund: FundView, fee_max: Amount | None) -> list[RelayerPair]:
         """The relayers for both tokens. `fee_max` is in the quote token, and scales the other's.

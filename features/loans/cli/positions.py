@@ -134,12 +134,17 @@ def _change(
     lent: str | None = None,
 ) -> None:
     """Make a change, and show the position after it. `lent` is the lent token as typed."""
+    from outcry.client.faults import ClientFault
 
     async def work(viewer: "Viewer", shielded: "ShieldedWallet", _line: object) -> dict[str, Any]:
         if lent is not None:
             check_token(lent, (await viewer.loans()).symbol)
         dealt = await change(shielded)
-        after = (await _positions(viewer, shielded))[dealt.movements[-1].position - 1]
+        try:
+            after = (await _positions(viewer, shielded))[dealt.movements[-1].position - 1]
+        except ClientFault as fault:  # after an error the user would make the change again
+            say(f"warning: it is done, but the position cannot be shown: {fault.told()[0]}")
+            after = None
         return dealt_row(viewer, dealt) | {"position": after}
 
     result = shielded_wallet.with_sending_wallet(
@@ -149,7 +154,8 @@ def _change(
         print_json(result)
     else:
         print_dealt(result)
-        _print_positions([result["position"]])
+        if result["position"]:
+            _print_positions([result["position"]])
 
 
 async def _positions(viewer: "Viewer", shielded: "ShieldedWallet") -> list[dict[str, Any]]:

@@ -257,7 +257,8 @@ class Borrower(GoalRunner):
             return plan(state.wallet.notes(), basis.borrow(before, token, shares), state.fee)
 
         aim = Aim(Kind.BORROWED if sign > 0 else Kind.REPAID, token, number, units)
-        return await self._pursue(Strategy(aim, relayers, self._viewer.loans, size, step))
+        signed_size = await self._by_signed_lenders(size)
+        return await self._pursue(Strategy(aim, relayers, self._viewer.loans, signed_size, step))
 
     def _loan(self, state: PlanningState, number: int, units: int | None) -> int:
         """The shares for a loan of so much. Errors: `AmountUnfit`, `NotCovered`, `LendersShort`."""

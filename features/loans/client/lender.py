@@ -91,7 +91,8 @@ class Lender(GoalRunner):
             return Plan(Step(terms.shares, [note.place for note in notes], fee, intent), 1, fee)
 
         aim, relayers = Aim(Kind.REDEEMED, token, 0, units), self._relayers_for(token, fee_max)
-        return await self._pursue(Strategy(aim, relayers, self._calm_loans, size, step))
+        signed_size = await self._by_signed_lenders(size)
+        return await self._pursue(Strategy(aim, relayers, self._calm_loans, signed_size, step))
 
     async def _calm_loans(self) -> LoansView:
         """Return the state of the lending pool, provided that lending is not suspended.

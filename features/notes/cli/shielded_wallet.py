@@ -198,7 +198,10 @@ def with_sending_wallet(
                 shielded = viewer.notes.wallet(wallet, keys=options.keys, progress=line)
                 return await work(viewer, shielded.through_account() if own else shielded, line)
 
-    with waiting_may_end("the same command, which pays only once"):
+    with (
+        waiting_may_end("the same command, which pays only once"),
+        wallet.payments.keeping_settled(),
+    ):
         return run(sending)
 
 

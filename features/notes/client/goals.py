@@ -147,8 +147,23 @@ class GoalRunner(Spender):
                     if units := sum(one.units for one in done):
                         fault.add_note(f"{aim.kind.value} so far: {self._text(aim.token, units)}")
                     raise
-                begun.end()
+                begun.settle()
         return dealt
+
+    async def _by_signed_lenders(
+        self, size: Callable[[PlanningState], int]
+    ) -> Callable[[PlanningState], int]:
+        """Return a `size` that counts shares at their signed worth. With a false one, a node could
+        move more than the amount. Errors: those of `ProvenLog.lenders`."""
+        self._owner()
+        signed = await self._pool.lenders()
+
+        def counted(state: PlanningState) -> int:
+            told = state.loans.lenders
+            lenders = replace(told, value=signed.value, supply=signed.supply, index=signed.index)
+            return size(state._replace(loans=replace(state.loans, lenders=lenders)))
+
+        return counted
 
     async def _reach(self, strategy: Strategy, begun: Begun[_Goal], done: list[Movement]) -> Dealt:
         """A goal is written down just before each step, so a wish that is unfit leaves nothing.

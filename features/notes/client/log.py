@@ -7,8 +7,8 @@ A node can keep the newest entries back; it cannot add, drop or change one. It i
 them, in order, so it does not learn which ones matter to the asker.
 """
 
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from functools import reduce
 from typing import TYPE_CHECKING, Final, TypeVar
 
@@ -23,6 +23,7 @@ from outcry.client.faults import (
     Unanswered,
 )
 from outcry.client.transport.http import Nodes
+from outcry.features.loans.rules.lenders import Lenders
 from outcry.features.notes.client.cache import FileCache
 from outcry.features.notes.client.faults import CacheDamaged, LogUnproven, NoPool, NoSuchEntry
 from outcry.features.notes.client.progress import FETCHING, SIGNING, Stages
@@ -46,6 +47,7 @@ PAGE_ENTRIES: Final = 2_000  # in one request, and in one file
 PAGE_DEADLINE_S: Final = 300.0  # for one page; then the next node is asked
 
 _COUNTER: Final = "notes"
+_LENDERS: Final = "loans"
 _KEYS_FILE: Final = "verifying-keys"
 _DIGEST_BYTES: Final = 32
 _UNPROVEN: Final = (ValueError, codec.Malformed, *codec.UNDECODABLE)
@@ -158,8 +160,23 @@ class ProvenLog:
         """
         if (terms := self._viewer.genesis.exchange.pool) is not None:
             return terms.fee_units[token]
-        try:
+        with self._proving():
             return (await self._signed()).fees[token]
+
+    async def lenders(self) -> Lenders:
+        """The lenders' balance sheet in a signed state. Errors: those of `network_fee`."""
+        with self._proving():
+            return Lenders(*await self._viewer.proven_counter(_LENDERS) or ())
+
+    async def believed_height(self, told: int) -> int:
+        """A height that a node has told, as far as it can be true; it names no user's account."""
+        fee_account = self._viewer.genesis.exchange.fee_account
+        return await self._viewer._proofs.believed_height(told, fee_account)
+
+    @contextmanager
+    def _proving(self) -> Iterator[None]:
+        try:
+            yield
         except _UNPROVEN as error:
             raise LogUnproven(self._nodes.endpoints[0], str(error)) from None
 

@@ -3,7 +3,7 @@
     with Begun(Step, wallet.payments, viewing, wanted) as begun:
         begun.step                    # what an earlier call for the same has left, or None
         begun.begin(step)             # before any proof of it is sent
-        begun.end()                   # the log shows what became of it
+        begun.settle()                # the log shows it; or `end`, if it shows something else
 
 All attempts at one step spend the same notes, so the exchange executes one at most. A loan notes
 its goal in the same way. The file lies with those of `client.pending`; it shows nothing to a
@@ -71,8 +71,14 @@ class Begun(Generic[T]):
             self._files.add(self._note, sealed)
         self.step = step
 
+    def settle(self) -> None:
+        """Forget the step of a call that has succeeded; a command keeps it until it can say so."""
+        if self._note is not None:
+            self._files.settle(self._note)
+        self._note = self.step = self.since_ms = None
+
     def end(self) -> None:
-        """Forget the step: it was executed, or never can be."""
+        """Forget the step: it never can be executed, or was only a means to another."""
         if self._note is not None:
             self._files.end(self._note)
         self._note = self.step = self.since_ms = None

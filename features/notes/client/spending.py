@@ -106,8 +106,10 @@ class StepRunner(Generic[T]):
         return isinstance(entry, Spending) and entry.leaves[0] in self._leaves
 
     async def binding(self, relayer: Relayer) -> RelayBinding:
-        """What a new proof for this relayer is bound to."""
-        return RelayBinding(self._network, relayer.account, await relayer.last_valid())
+        """What a new proof for this relayer is bound to. Only the vault's inbox gets no end."""
+        if (last_valid := await relayer.last_valid()) < AMOUNT_MAX:
+            last_valid = await self._holdings.pool.believed_height(last_valid)
+        return RelayBinding(self._network, relayer.account, last_valid)
 
     async def prove(self, made: Draft) -> bytes:
         """Prove a draft, and remember it as an attempt of this call."""
@@ -204,9 +206,10 @@ class Sending(StepRunner[Step]):
         step, since_ms = self._begun.step, self._begun.since_ms
         # Reading can raise `CacheDamaged`. Without its step, a repeated call would pay again.
         entry, is_ours = self._holdings.pool.entry(moved.entry), self._is_ours(moved)
-        self._begun.end()
         if step is None or not _fulfils(moved, entry, step):
+            self._begun.end()
             return None
+        self._begun.settle()
         return Sent(moved, self.fees, None if is_ours else since_ms or moved.time_ms)
 
     async def _plan(self, transfer: Transfer, fee: int) -> Plan:

@@ -27,6 +27,9 @@ class ShieldedWallet(borrower.Borrower):
     async def _number(self, _number):
         return 1
 
+    async def _by_signed_lenders(self, size):
+        return size
+
     async def _pursue(self, pursuit):
         world = self.person.world
         sight = PlanningState(self.person.wallet, await told(world), FEE, [])
