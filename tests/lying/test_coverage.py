@@ -8,6 +8,7 @@ import pytest
 
 from outcry.client import Trader, Viewer
 from outcry.client._features import Alias, NamespaceAttribute
+from outcry.features.notes.client.shielded_wallet import ShieldedWallet
 from tests.lying.scenario import commands
 from tests.lying.scenarios import SCENARIOS
 from tests.lying.unplayed import UNPLAYED
@@ -41,7 +42,8 @@ def calls() -> set[str]:
     with_wallet = {
         f"outcry {name}" for name, options in commands().items() if "--wallet" in options
     }
-    return {*methods(Trader, Viewer), *with_wallet}
+    private = methods(ShieldedWallet, None, "notes.wallet.")
+    return {*private, *methods(Trader, Viewer), *with_wallet}
 
 
 def test_each_call_has_a_scenario_or_a_reason(calls):

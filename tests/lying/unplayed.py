@@ -25,6 +25,13 @@ UNPLAYED = {
         outcry shop status, outcry shop watch, outcry trades, outcry wallet balance,
         outcry wallet withdrawals
     """,
+    "It only reads notes, the pool's log or the chain, or proves something about them.": """
+        notes.wallet.assess, notes.wallet.balances, notes.wallet.fund_holdings,
+        notes.wallet.history, notes.wallet.lent, notes.wallet.positions, notes.wallet.show*,
+        notes.wallet.wait_received, outcry fund holdings, outcry fund tickets, outcry gas,
+        outcry lend status, outcry private association show, outcry private balance,
+        outcry private history, outcry private receive, outcry private show, outcry wallet addresses
+    """,
     "It is a step of other scenarios.": """
         connect, confirm, sign, wait_credited, wait_executed, check_terms, accept_terms,
         marketplace.upload, outcry terms *
@@ -34,7 +41,8 @@ UNPLAYED = {
     "It signs nothing for the exchange, and stays on this machine.": """
         outcry wallet new, outcry wallet new-key, outcry wallet import, outcry wallet show,
         outcry wallet passphrase, outcry wallet export-key, outcry wallet phrase,
-        outcry wallet recover, outcry wallet stealth-key, outcry ceremony join
+        outcry wallet recover, outcry wallet stealth-key, outcry ceremony join,
+        outcry private export-key, outcry private import-key, outcry private viewing-key
     """,
     "It moves no money and grants no right: chat, files at one node, signing in and opinions.": """
         access_token, put_file, remove_file, say, signed_in, marketplace.answer,
@@ -44,21 +52,15 @@ UNPLAYED = {
         outcry shop review, outcry shop talk, outcry wallet sign-in
     """,
     "It signs only what the user gave, and needs a state that takes days or a third party.": """
-        listings.close_market, marketplace.cancel_bid, validators.unjail, funds.cancel,
-        outcry market close, outcry shop cancel-bid, outcry validator unjail, outcry fund cancel
+        listings.close_market, marketplace.cancel_bid, validators.unjail, outcry market close,
+        outcry shop cancel-bid, outcry validator unjail
     """,
     "Its own tests run it through a lying node.": "outcry connector *, outcry page",
     "It speaks to the chain or to a state's operator, not to a node.": """
         outcry devnet faucet, outcry exit*, outcry settlement *, outcry state *, outcry swap approve
     """,
-    "The search has no world with proving keys, solvers, provers, issuers or other exchanges.": """
-        credentials.show, crosschain.*, funds.allocate, funds.join, funds.release,
-        loans.liquidate_exposed, notes.shield, proven.*,
-        outcry credential show, outcry crosschain *, outcry fund *, outcry gas,
-        outcry lend *, outcry loan add, outcry loan borrow, outcry loan liquidate,
-        outcry loan open, outcry loan repay, outcry loan take-out,
-        outcry private *, outcry proven *, outcry solver *,
-        outcry wallet addresses, outcry wallet rebalance, outcry wallet send, outcry wallet shield
+    "The search has no world with solvers, provers or other exchanges.": """
+        crosschain.*, proven.*, outcry crosschain *, outcry proven *, outcry solver *
     """,
     "The only validator's vote takes effect at once, and changes the world for later calls.": """
         feeds.vote_*, moderation.delist, outcomes.vote_on_access, outcomes.open, outcry shop delist,
