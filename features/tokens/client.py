@@ -53,13 +53,20 @@ class TokensTrader(TokensViewer, TraderNamespace):
         return await self._client.batch([action])
 
     async def admission(
-        self, proposal: int, contract: bytes, *, size: Amount, payout_fee: Amount | None = None
+        self,
+        proposal: int,
+        contract: bytes,
+        *,
+        size: Amount,
+        payout_fee: Amount | None = None,
+        decimals: int = 6,
     ) -> AdmitToken:
         """Build a governance motion to admit a token, to pass to `batch`.
 
         `size` is an amount of the token that is worth about one cent.
 
-        Errors: `UnknownProposal` unless the proposal is for this `contract`; `TrialNotPassed`.
+        Errors: `UnknownProposal` unless the proposal is for this `contract` and these `decimals`,
+        on which the amounts depend; `TrialNotPassed`.
         """
         found = next((one for one in await self.proposals() if one.number == proposal), None)
         if found is None or found.contract != f"0x{contract.hex()}":
@@ -69,7 +76,12 @@ class TokensTrader(TokensViewer, TraderNamespace):
             )
         if found.state != "passed":
             raise TrialNotPassed.because(found.symbol, found.reason)
-        token = Token(found.symbol, found.decimals)
+        if found.decimals != decimals:
+            raise UnknownProposal(
+                f"the node says that the proposal has {found.decimals} decimals; if its proposer "
+                f"confirms that, add --decimals {found.decimals}, or decimals= in a program"
+            )
+        token = Token(found.symbol, decimals)
         fee = None
         if payout_fee is not None:
             fee = 0 if str(payout_fee) == "0" else amounts.units(payout_fee, token)

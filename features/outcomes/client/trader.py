@@ -6,11 +6,14 @@ from datetime import UTC, datetime
 from outcry.answers.parameters import ROWS_DEFAULT
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
+from outcry.client.faults import NodeMisbehaved
 from outcry.client.namespace import TraderNamespace
 from outcry.exchange.types.actions import Action, Lifetime, Side
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.credentials.types.requirements import ClaimRequirement
 from outcry.features.feeds.types.errors import AverageRefused
+from outcry.features.feeds.types.records import FeedTerms
+from outcry.features.feeds.types.responses import FeedView
 from outcry.features.outcomes.client.execution import OutcomeExecution, execute
 from outcry.features.outcomes.client.tickets import OutcomeTicket
 from outcry.features.outcomes.client.values import target_of
@@ -23,6 +26,7 @@ from outcry.features.outcomes.types.actions import (
     SetOutcomeAccess,
 )
 from outcry.features.outcomes.types.responses import OutcomeAccountView, OutcomeEntryView
+from outcry.primitives.amounts import format_units
 from outcry.primitives.text.times import Time, read_time
 from outcry.primitives.text.wording import duration_text
 
@@ -57,8 +61,21 @@ class OutcomesTrader(OutcomesViewer, TraderNamespace):
 
     async def opening(self, feed: int, target: Amount) -> OpenOutcome:
         """Build the action of `open`. It is rejected if the fee rises before its execution."""
-        steps = target_of(await self._client.feeds.get(feed), target)
+        steps = target_of(await self._proven_feed(feed), target)
         return OpenOutcome(feed, steps, (await self.terms()).opening_fee_units)
+
+    async def _proven_feed(self, number: int) -> FeedView:
+        """A feed whose steps and choices a signed state confirms. Errors: `NodeMisbehaved`."""
+        client = self._client
+        shown = await client.feeds.get(number)
+        if isinstance(terms := (await client.feeds.proven(number)).feed.terms, FeedTerms):
+            signed = list(terms.choices), format_units(1, terms.decimals)
+        else:
+            await client.markets()
+            signed = [], client._limits._grid(terms.index).price_text(1)
+        if (shown.choices, shown.step) != signed:
+            raise NodeMisbehaved(client.endpoints[0], f"false terms of feed {number}")
+        return shown
 
     async def index_opening(self, market: str, above: Amount, at: Time) -> OpenIndexOutcome:
         """Build the action of `open_on_index`.

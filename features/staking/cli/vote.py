@@ -220,6 +220,9 @@ def admit_token(
             help="Fee for which validators send a withdrawal; default: owners claim their own.",
         ),
     ] = None,
+    decimals: Annotated[
+        int, typer.Option("--decimals", min=0, max=9, help="Those that its proposer has chosen.")
+    ] = 6,
 ) -> None:
     """Vote to admit a proposed token that has passed its trial.
 
@@ -231,7 +234,9 @@ def admit_token(
     from outcry.client import parse_address
 
     async def motion(trader: "Trader") -> "Action":
-        return await trader.tokens.admission(proposal, address, size=size, payout_fee=payout_fee)
+        return await trader.tokens.admission(
+            proposal, address, size=size, payout_fee=payout_fee, decimals=decimals
+        )
 
     address = parse_address(contract)
     cast_vote(motion, options)

@@ -2,6 +2,9 @@
 
 state = await Quoter(trader, settings).read(pair)
 quotes = state.less(open_terms).quotes(settings)
+
+Only a node tells the books. Off a development chain they count only near a price that the
+validators have signed, or that the settings give.
 """
 
 from collections.abc import Iterable, Sequence
@@ -13,8 +16,9 @@ from math import ceil, floor
 from typing import Final, NamedTuple, get_args
 
 from outcry.client import amounts
+from outcry.client.prices.limits import ROOM_PPM
 from outcry.client.trader import Trader
-from outcry.exchange.types.genesis import Token, margin_token
+from outcry.exchange.types.genesis import PPM, Token, margin_token
 from outcry.exchange.types.service_prices import DOLLAR
 from outcry.features.amm.client.faults import NoRoute
 from outcry.features.crosschain.client.chains.base import ChainAsset, OtherChain, find_asset
@@ -228,11 +232,37 @@ class Quoter:
             purchase = await quote(amount, token.symbol, hedge)
             bid, ask = Fraction(sale.got, sale.given), Fraction(purchase.given, purchase.got)
             if 100 * abs(ask - bid) <= BOOK_GAP_PERCENT_MAX * bid:
-                return min(bid, ask), max(bid, ask)
+                bid, ask = sorted((bid, ask))
+                await self._check_rates(pair, bid, ask)
+                return bid, ask
         raise PairUnpriced(
             f"the books do not buy and sell {hedge} for {amount} {token.symbol} within "
             f"{BOOK_GAP_PERCENT_MAX}%; wait for orders, or lower swap_usd_max"
         )
+
+    async def _check_rates(self, pair: QuotedPair, bid: Fraction, ask: Fraction) -> None:
+        """Raise `PairUnpriced` if the books' rates would give the solver's stock away."""
+        if await self._trader.is_development():
+            return
+        hedge, token = self._trader.known_tokens.find(pair.asset.token)[1], pair.token
+        own, other = [
+            await self._mark(one) or await self._price(one.symbol) for one in (hedge, token)
+        ]
+        fair = own / other * Fraction(10) ** (token.decimals - hedge.decimals)
+        if max(bid - fair, fair - ask) * PPM > ROOM_PPM * fair:
+            raise PairUnpriced(
+                f"the books' price of {hedge.symbol} is more than {100 * ROOM_PPM / PPM:g}% from "
+                "its signed mark or your setting; check the node, and [prices]"
+            )
+
+    async def _mark(self, token: Token) -> Fraction | None:
+        """A whole token in dollars by the validators' signed mark, if it has one."""
+        trader, dollar = self._trader, margin_token(self._trader.genesis.exchange)
+        if dollar is None:
+            return None
+        rate = await trader._limits.trusted_rate(trader.known_tokens.find(token.symbol)[0], dollar)
+        scale = Fraction(10) ** (token.decimals - trader.known_tokens[dollar].decimals)
+        return rate.price * scale if rate else None
 
     async def _value(self, symbol: str) -> Fraction:
         """A token's price for fees and limits, which may be an assumed one."""
@@ -244,7 +274,10 @@ class Quoter:
             return Fraction(ASSUMED_PRICES[symbol])
 
     async def _price(self, symbol: str) -> Fraction:
-        """A whole token in dollars, by the settings or the books. Errors: `PairUnpriced`."""
+        """A whole token in dollars: by the settings, or else its mark, or a devnet's books.
+
+        Errors: `PairUnpriced`.
+        """
         trader, tokens = self._trader, self._trader.known_tokens
         if symbol in self._settings.prices:
             return exact(self._settings.prices[symbol])
@@ -253,9 +286,13 @@ class Quoter:
             dollar, token = tokens[number], tokens.find(symbol)[1]
             if token == dollar:
                 return Fraction(1)
-            with suppress(NoRoute):
-                found = await trader.liquidity.quote(PROBE_DOLLARS, dollar.symbol, symbol)
-                return Fraction(found.given * 10**token.decimals, found.got * 10**dollar.decimals)
+            if await trader.is_development():
+                with suppress(NoRoute):
+                    found = await trader.liquidity.quote(PROBE_DOLLARS, dollar.symbol, symbol)
+                    scale = Fraction(10) ** (token.decimals - dollar.decimals)
+                    return Fraction(found.given, found.got) * scale
+            elif mark := await self._mark(token):
+                return mark
         raise PairUnpriced(f"{symbol} has no price")
 
 

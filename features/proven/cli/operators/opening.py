@@ -170,13 +170,19 @@ def vote(
     Operators with four fifths of the power have to give the same terms. New terms cancel all open
     proven orders. This does not verify the ceremony: outcry ceremony verify does.
     """
+    from outcry.client.faults import NodeMisbehaved
     from outcry.features.proven.cli.operators.contracts import open_quorum
     from outcry.features.proven.cli.operators.terms_file import TermsFile
     from outcry.features.proven.types.actions import OperateState
     from outcry.features.staking.cli.vote import cast_vote
     from outcry.features.states.settlement.faults import QuorumTermsUnfit
 
-    async def motion(_trader: "Trader") -> "Action":
+    async def motion(trader: "Trader") -> "Action":
+        # The terms were read without the wallet, which knows the network and its later tokens.
+        if written.in_units(trader.known_tokens, terms.location.blocks) != terms:
+            raise NodeMisbehaved(trader.endpoints[0], "other tokens than before")
+        for one in terms.tokens:
+            await trader._terms.check_token(one.token)
         return OperateState(terms)
 
     written, (genesis, known) = TermsFile.read(file), _network(options)

@@ -80,7 +80,7 @@ class Application:
         return ask(self.node, check)
 
     def choose_ballot(self, given: str) -> dict[bytes, str]:
-        """The names of the approved validators by operator; empty if no ballot is to be cast.
+        """The choices as they were given, by operator; empty if no ballot is to be cast.
 
         Errors: BadParameter, `NoDelegation`, `BallotSize`, `RefusedByNode` for an unknown name.
         """
@@ -95,12 +95,12 @@ class Application:
         choices = set(choices_in(given or self._ask_ballot()))
         check_ballot_size(len(choices))
         itself = choices & {self.name, "0x" + self.operator.hex()}
-        others = [self._stake_of(choice) for choice in sorted(choices - itself)]
-        ballot = {bytes.fromhex(one.operator[2:]): one.name for one in others}
+        others = {choice: self._stake_of(choice) for choice in sorted(choices - itself)}
+        ballot = {bytes.fromhex(one.operator[2:]): choice for choice, one in others.items()}
         ballot |= {self.operator: self.name} if itself else {}
         if {"0x" + operator.hex() for operator in ballot} == cast:
             return {}
-        if not any(one.role == "voter" for one in others):
+        if not any(one.role == "voter" for one in others.values()):
             warn(["this ballot earns nothing unless one of its choices is elected"])
         return ballot
 
@@ -139,9 +139,11 @@ class Application:
             return
 
         async def work(trader: Trader) -> Submission:
+            # Only a node has told the operators, so the SDK gets the names, and confirms them.
+            choices = [who if who == self.operator else given for who, given in ballot.items()]
             if keys is None:
-                return await trader.validators.set_ballot(list(ballot))
-            return await trader.validators.join(keys, stake, ballot=list(ballot) or None)
+                return await trader.validators.set_ballot(choices)
+            return await trader.validators.join(keys, stake, ballot=choices or None)
 
         if not yes:
             for operator, name in ballot.items():
