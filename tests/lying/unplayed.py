@@ -16,6 +16,9 @@ UNPLAYED = {
         outcomes.history, outcomes.*opening, perpetuals.check_closing, perpetuals.has_atomic_orders,
         perpetuals.holder_of*, perpetuals.isolated, perpetuals.margin*, perpetuals.position*,
         perpetuals.preview, tokens.admission, validators.check_stake,
+        crosschain.pending, proven.balances, proven.cancellation, proven.orders,
+        outcry crosschain chains, outcry crosschain quotes, outcry crosschain watch,
+        outcry proven balance, outcry proven history, outcry proven orders, outcry solver status,
         outcry account allowance, outcry * list, outcry account show, outcry credential claims,
         outcry export, outcry fees subscriptions, outcry file leases, outcry margin history,
         outcry margin status, outcry offer trades, outcry order history, outcry order show,
@@ -34,7 +37,8 @@ UNPLAYED = {
     """,
     "It is a step of other scenarios.": """
         connect, confirm, sign, wait_credited, wait_executed, check_terms, accept_terms,
-        marketplace.upload, outcry terms *
+        marketplace.upload, crosschain.check_funds, crosschain.quote_*, proven.wait,
+        outcry terms *
     """,
     "It repeats `marketplace.publish`.": "marketplace.import_listings, outcry shop import",
     "It spends only credit at the node that is asked.": "pricing.get_file, outcry file get",
@@ -51,25 +55,8 @@ UNPLAYED = {
         outcry shop discuss, outcry shop dismiss, outcry shop open-review, outcry shop report,
         outcry shop review, outcry shop talk, outcry wallet sign-in
     """,
-    "It signs only what the user gave, and needs a state that takes days or a third party.": """
-        listings.close_market, marketplace.cancel_bid, validators.unjail, outcry market close,
-        outcry shop cancel-bid, outcry validator unjail
-    """,
     "Its own tests run it through a lying node.": "outcry connector *, outcry page",
     "It speaks to the chain or to a state's operator, not to a node.": """
         outcry devnet faucet, outcry exit*, outcry settlement *, outcry state *, outcry swap approve
-    """,
-    "The search has no world with solvers, provers or other exchanges.": """
-        crosschain.*, proven.*, outcry crosschain *, outcry proven *, outcry solver *
-    """,
-    "The only validator's vote takes effect at once, and changes the world for later calls.": """
-        feeds.vote_*, moderation.delist, outcomes.vote_on_access, outcomes.open, outcry shop delist,
-        outcry vote abstain, outcry vote admission, outcry vote feeds, outcry vote issuer,
-        outcry vote move, outcry vote outcomes, outcry vote pause, outcry vote perpetual,
-        outcry vote pool, outcry vote remove-issuer, outcry vote resume, outcry vote terms,
-        outcry vote token, outcry vote validator, outcry vote void-feeds
-    """,
-    "It needs a second network, or a validator's own files and process.": """
-        outcry move, outcry validator join, outcry validator rotate-keys, outcry validator setup
     """,
 }

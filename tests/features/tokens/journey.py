@@ -28,9 +28,9 @@ def _create(evm, artifact, *arguments):
     return _send(evm, None, bytes.fromhex(made.data_in_transaction[2:])).contract
 
 
-def deploy_link(evm, owner):
+def deploy_link(evm, owner, symbol="LINK"):
     """The address of a new sound token, of which `owner` has 1,000."""
-    contract = _create(evm, artifacts.load("TestToken"), "Link", "LINK", 18)
+    contract = _create(evm, artifacts.load("TestToken"), "Link", symbol, 18)
     _send(evm, contract, calldata("mint(address,uint256)", owner.address, 1_000 * WEI))
     return contract
 

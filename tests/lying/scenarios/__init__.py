@@ -4,11 +4,15 @@ from dataclasses import replace
 
 from tests.lying.scenarios import (
     addresses,
+    crosschain,
     marketplace,
     money,
+    moving,
+    operators,
     orders,
     private,
     products,
+    proven,
     routing,
     services,
     staking,
@@ -17,7 +21,7 @@ from tests.lying.scenarios import (
 
 # Calls that take long to prepare are drawn less often, and so are commands, which use the SDK.
 _WEIGHTS = {money: 4, orders: 4, products: 2, services: 1, staking: 1, marketplace: 0.5, vault: 0.2}
-_WEIGHTS |= {routing: 1}
+_WEIGHTS |= dict.fromkeys([routing, crosschain, proven, operators, moving], 1)
 _WEIGHTS |= {private: 0.4, addresses: 0.1}
 _OF_COMMANDS = 0.25
 

@@ -1,4 +1,4 @@
-"""Particular lies to swaps, portfolios and bots, which a random search seldom tells."""
+"""Particular lies that a random search seldom tells."""
 
 from collections.abc import Callable
 from typing import Any
@@ -6,6 +6,7 @@ from typing import Any
 import pytest
 
 from outcry.client.prices.signed import SignedPrices
+from outcry.client.terms.faults import TermsUnconfirmed
 from tests.lying.messages import Request, Script, refusal
 from tests.lying.scenarios import SCENARIOS
 from tests.lying.search import Result, Search
@@ -108,3 +109,44 @@ def test_a_conversion_that_a_node_refuses_and_keeps_is_not_made_again(play):
     result = play("outcry portfolio rebalance", refuse_first)
     assert is_harmless(result)
     assert result.executed
+
+
+def test_a_solver_quotes_nothing_far_from_the_signed_mark(play):
+    def cheapen(depths):
+        cheap = {"bid": 2_997, "bids": [[2_997, 10**9]], "ask": 3_003, "asks": [[3_003, 10**9]]}
+        markets = [one | cheap | {"curve": None, "band": None} for one in depths["markets"]]
+        return depths | {"markets": markets}
+
+    assert is_harmless(play("outcry solver run", altering("/depth", cheapen)))
+
+
+@pytest.mark.parametrize(
+    ("title", "lie"),
+    [
+        ("outcomes.open (on a number)", {"step": "1"}),
+        ("outcomes.open (on a choice)", {"choices": ["away", "draw", "home"]}),
+    ],
+)
+def test_a_false_feed_does_not_change_the_question_of_a_new_market(play, title, lie):
+    def change(found):
+        return found | lie if "step" in found else found
+
+    assert is_harmless(play(title, altering("/feeds/", change)))
+
+
+def test_the_setup_approves_no_other_validator_than_the_named_one(play):
+    def change(found):
+        return found | {"operator": "0x" + "07" * 20} if found.get("name") == "v0" else found
+
+    result = play("outcry validator setup", altering("/v0", change))
+    assert is_harmless(result)
+    assert result.ending.word == TermsUnconfirmed.code
+
+
+def test_false_decimals_do_not_change_the_amounts_of_a_vote_for_a_token(play):
+    def change(found):
+        return found | {"proposals": [one | {"decimals": 8} for one in found["proposals"]]}
+
+    result = play("outcry vote token", altering("/proposals", change))
+    assert is_harmless(result)
+    assert "--decimals 8" in result.ending.text
