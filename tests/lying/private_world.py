@@ -146,9 +146,7 @@ class PrivateWorld(World):
 
 
 @contextmanager
-def private_world(
-    kind: type[PrivateWorld] = PrivateWorld, *, vault: bool = False
-) -> Iterator[World]:
+def private_world(*, vault: bool = False) -> Iterator[World]:
     """Run a `PrivateWorld`, whose validator leaves liquidations to users."""
     with ExitStack() as stack:
         folder = Path(stack.enter_context(TemporaryDirectory(prefix="outcry-")))
@@ -156,7 +154,7 @@ def private_world(
         stack.enter_context(patch.object(cache, "cache_folder", lambda: folder / "cache"))
         stack.enter_context(patch.object(LoansService, "_prove_for", AsyncMock()))
         node = stack.enter_context(local_node(folder / "network", markets=MARKETS, vault=vault))
-        yield stack.enter_context(world_around(node, folder, kind))
+        yield stack.enter_context(world_around(node, folder, PrivateWorld))
 
 
 async def shield(trader: Trader, user: User, **amounts: float | str) -> None:

@@ -10,6 +10,7 @@ from unittest.mock import patch
 from outcry.client import Trader, Wallet
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.features.credentials.types.actions import ShowCredential
+from outcry.features.funds.rules.queues import FundQueues
 from outcry.features.funds.types.actions import AppointTreasury, JoinQueue
 from outcry.features.funds.types.terms import ROOT_AGE_MS_MIN
 from outcry.features.loans.rules.deals import CALM_MS
@@ -38,10 +39,12 @@ from tests.lying.world import PASSPHRASE, User
 
 FEE = Fraction("0.12")  # the most dollars that a wallet allows for a proof, in USD or in ETH
 ETH_FEE = FEE / PRICES["ETH"]
+INTEREST = Fraction("0.01")  # the most dollars by which a debt grows during a call
 USD, ETH = NOTES.format("USD"), NOTES.format("ETH")
 PAYEE = viewing_key_of(Wallet.from_hex("22" * 32)).address
 SHARES = 10**7  # they are worth some 110 USD
 OFFER = {"USD": 260, "ETH": Fraction(260, PRICES["ETH"])}  # halves of 500 USD, with slippage
+TICKETS_PER_WORLD_MAX = 90
 ONCE = {"is_resumed": True, "is_proved": True}
 IN_POOL = {"subjects": [FUND_MARKET, f"fund:{FUND}"]}
 
@@ -253,7 +256,7 @@ LOANS = [
         "loan repay",
         "300 USD",
         before=borrow,
-        intent=moves([Kind.REPAID] * 2, {USD: 301}, 2 * FEE),
+        intent=moves([Kind.REPAID] * 2, {USD: 301, OWED: INTEREST}, 2 * FEE),
         **ONCE,
     ),
 ]
@@ -269,7 +272,15 @@ async def buy_shares(trader: Trader, user: User) -> None:
     user.world.node.advance(ROOT_AGE_MS_MIN / 1_000, step=NODE_STEP_S_MAX)
 
 
-async def take_ticket(trader: Trader, _user: User) -> int:
+async def keep_queue_short(trader: Trader, user: User) -> None:
+    """A hundred tickets would make a batch."""
+    await shield(trader, user)
+    queues = user.world.judge.truth.exchange.context.the(FundQueues)
+    user.world.is_spent = len(queues.tickets.by_number) >= TICKETS_PER_WORLD_MAX
+
+
+async def take_ticket(trader: Trader, user: User) -> int:
+    await keep_queue_short(trader, user)
     return (await trader.funds.join(FUND, 500, 100, token="USD")).ticket.ticket
 
 
@@ -319,7 +330,7 @@ FUNDS = [
         lambda t, _: t.funds.join(FUND, 500, 100, token="USD"),
         "fund buy",
         f"{FUND} 500 USD --level 100 --yes",
-        before=having(),
+        before=keep_queue_short,
         # A ticket reserves its whole offer, which a node can shift between the two tokens.
         intent=Intent({JoinQueue: 1}, {symbol: 2 * most for symbol, most in OFFER.items()}),
         is_resumed=True,
