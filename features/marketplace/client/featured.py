@@ -22,10 +22,12 @@ class FeaturingMethods(ShopSender):
     ) -> Submission:
         """Bid to have a listing featured for a week.
 
-        `bid` is in dollars, and defaults to the minimum price. If a slot is available, you get it
-        immediately. `fee_max` works as in `trader.pricing`.
+        `bid` is in dollars, and defaults to the minimum price, but at most to that of the genesis.
+        If a slot is available, you get it immediately. `fee_max` works as in `trader.pricing`.
         """
         cost = bid_cost(bid, self._client.pricing.table)
+        if bid is None and fee_max is None:  # only the node tells of a higher minimum
+            cost = min(cost, self._client.genesis.exchange.prices.featured_min)
         bound = await self._client.pricing.fee_max(cost) if fee_max is None else fee_max
         return await self._send(BidForPlacement(listing, cost, bound))
 

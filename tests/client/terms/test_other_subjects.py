@@ -96,3 +96,20 @@ def test_no_refund_is_counted_in_a_token_that_one_node_names(connect, liar, open
 def test_an_unknown_subject_is_named(connect, subject):
     with pytest.raises(UnknownSymbol):
         connect().term_sheet(subject)
+
+
+def test_a_node_does_not_choose_the_bid_for_a_featured_place(connect, liar):
+    def raise_minimum(found):
+        for one in found["parameters"]:
+            one["value"] = (
+                one["value"] * 10 if one["name"] == "featured_min_price" else one["value"]
+            )
+
+    changed = altering("/v1/status", lambda status: status.update(parameters_height=5))
+    liar.script = lambda one: changed(one) or altering("parameters", raise_minimum)(one)
+    trader, signed = connect(), []
+    least = trader.genesis.exchange.prices.featured_min
+    assert trader.pricing.table.featured_min == 10 * least
+    trader._real._on_signed = lambda actions, _: signed.extend(actions)
+    trader.marketplace.feature(1)
+    assert [one.bid for one in signed] == [least]
