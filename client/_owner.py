@@ -61,9 +61,10 @@ class Owner(Payments):
         return sent
 
     def _has_no_keys(self, owner: ProvenAccount) -> bool:
-        """Whether the keys are revoked that closing this account revokes."""
+        """Whether the keys are revoked that closing this account revokes, in a state that is not
+        from before the one that has signed."""
         is_main = self.address == owner.address
-        return not any(
+        return owner.key(self._submitter.public) is not None and not any(
             key.scope
             for key in owner.keys
             if is_main

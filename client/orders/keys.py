@@ -49,6 +49,7 @@ class Keys(Renewing):
         # A node can hold an authorization back. Only a revocation may skip a sequence, since a
         # grant that does so could undo a later revocation from another machine.
         sequence, before = -1 if scope else signed, int(self._grants.scope_of(public) or 0)
+        is_own_grant = bool(before)
         if max(told.authorization_sequence, signed) > sequence:
             proven = await self._proofs.existing(self.wallet.account)
             sequence = max(sequence, proven.sequence)
@@ -56,7 +57,9 @@ class Keys(Renewing):
 
         def is_shown_by(owner: ProvenAccount) -> bool:
             now, is_current = owner.key(public), owner.sequence >= max(sequence + 1, signed)
-            return is_current and not (now is not None and now.scope & ~int(scope))
+            if now is None:  # as in any state from before another machine has granted it
+                return is_current and is_own_grant
+            return is_current and not now.scope & ~int(scope)
 
         wanted = Authorization(sequence, scope, self._number)
         sent = await self._grant(public, wanted, valid_s, broker)

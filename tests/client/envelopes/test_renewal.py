@@ -202,6 +202,26 @@ def test_no_outdated_proof_brings_the_connector_s_revoked_key_back(liar, trader)
     assert not trader.account(trader.address).key(public).scope
 
 
+@pytest.mark.long
+def test_a_proof_from_before_a_grant_does_not_show_its_revocation(liar, trader):
+    path, stolen = f"/v1/accounts/{trader.wallet.address}", Wallet.create().trading.public
+    outdated = {f"{path}/signed-proof": liar.truth(f"{path}/signed-proof")}
+    outdated[path] = liar.truth(path) | {"authorization_sequence": -1}
+    trader.confirm(trader.authorize(key=stolen))
+
+    def script(request):
+        if request.envelopes:
+            return liar.acknowledged(request)
+        if request.path.startswith("/v1/envelopes/"):
+            done = {"state": "executed", "height": 1, "position": 0, "code": "", "rejections": []}
+            return answer(done | {"id": request.path.rpartition("/")[2]})
+        return answer(outdated[request.path]) if request.path in outdated else None
+
+    liar.script = script
+    with Trader.connect(liar.url, copy_of(trader)) as recovered, pytest.raises(OutcomeUnknown):
+        recovered.confirm(recovered.authorize(Scope(0), key=stolen))
+
+
 @pytest.mark.parametrize("has_records", [True, False])
 def test_neither_a_deposit_nor_staking_restores_a_revoked_key(liar, trader, has_records):
     trader.confirm(trader.authorize(Scope(0)))
