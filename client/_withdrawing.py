@@ -17,6 +17,7 @@ from outcry.client.envelopes.expiry import bounded_time_ms
 from outcry.client.envelopes.intents import Intent
 from outcry.client.envelopes.submission import EXECUTED, LIFETIME_BLOCKS, Submission
 from outcry.client.faults import RefusedByNode
+from outcry.client.orders.unconfirmed import Note
 from outcry.client.pending import PendingTransaction
 from outcry.client.views import Status
 from outcry.exchange.envelope import (
@@ -76,7 +77,7 @@ class Withdrawing(Owner):
                 sent = await self._resume_withdrawal(note, action, status)
             else:
                 sent = await self._send_withdrawal(note.signed[0], action)
-            async with self._ending(note, sent):
+            async with self._ending(Note(notes, note), sent):
                 yield sent
         finally:
             notes.release(note)

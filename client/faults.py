@@ -4,7 +4,7 @@ A `ClientFault` may come from any of them; a `LocalFault` concerns only files of
 """
 
 from collections.abc import Sequence
-from typing import Any
+from typing import Any, Self
 
 from outcry.primitives.evm.endpoints import shown
 from outcry.primitives.faults import LocalFault, RemoteFault
@@ -151,6 +151,18 @@ class PaymentInDoubt(OutcomeUnknown, code="E584"):
             f"the same payment was sent earlier, as envelope 0x{envelope.hex()}, and no node shows "
             "whether it was made",
         )
+
+    @classmethod
+    def by_other_way(cls, begun_ms: int, *, through_vault: bool) -> Self:
+        """The error for a payment that was begun through the vault and is repeated through a node,
+        or the reverse."""
+        fault, way = cls(b"", begun_ms), "the vault" if through_vault else "a node"
+        fault.args = (f"the same payment was sent earlier through {way}, and may still be made",)
+        fault.advice = (
+            f"repeat it through {way}; to risk paying twice, add --another, or another=True in a "
+            "program"
+        )
+        return fault
 
 
 class NotSent(ClientFault, code="E866"):

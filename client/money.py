@@ -24,6 +24,7 @@ from outcry.client.faults import (
 )
 from outcry.client.genesis import check_receiver, check_receivers
 from outcry.client.logs import get_logger
+from outcry.client.pending import PendingTransaction
 from outcry.client.terms.guard import TermsGuard
 from outcry.client.transport.polling import poll
 from outcry.client.views import AccountView, Status
@@ -189,8 +190,11 @@ class Money(Withdrawing):
         if another or not (by_owner or by_trading_key):
             await self._check_payable(action, status)
         if status is None or by_trading_key or not (by_owner or _has_signed_withdrawals(status)):
+            if self._is_insisting:
+                self._check_other_way(self._purpose(action), another=another)
             sending = self.once([action], purpose=purpose, another=another)
         else:
+            self._check_other_way(self._requested(purpose), another=another)
             sending = self._withdrawing_signed(action, status, another=another)
         async with sending as sent:
             yield sent
@@ -391,12 +395,23 @@ class Money(Withdrawing):
 
         Errors: `MalformedEnvelope`, `PaidToNobody`, `OversizedEnvelope`, `NotMainAccount`.
         """
+        mined = await self.chain.act(await self._for_vault(actions))
+        return Submission(mined.envelope, 0, None, len(actions), mined.begun_ms)
+
+    async def _insist_noted(
+        self, actions: Sequence[Action], wanted: str, *, another: bool
+    ) -> tuple[Submission, PendingTransaction]:
+        encoded = await self._for_vault(actions)
+        if another:
+            self.wallet.notes.left(wanted, another=True)
+        mined, record = await self.chain._request(encoded, wanted)
+        return Submission(mined.envelope, 0, None, len(actions), mined.begun_ms), record
+
+    async def _for_vault(self, actions: Sequence[Action]) -> bytes:
         if self.address != self.wallet.account:
             raise NotMainAccount("the vault takes actions only for the wallet's main account")
         await self._terms.check(actions)
-        encoded = encode_for_vault(self.genesis, await self._limits.limited_for_vault(actions))
-        mined = await self.chain.act(encoded)
-        return Submission(mined.envelope, 0, None, len(actions), mined.begun_ms)
+        return encode_for_vault(self.genesis, await self._limits.limited_for_vault(actions))
 
 
 def encode_for_vault(genesis: NetworkGenesis, actions: Sequence[Action]) -> bytes:

@@ -14,7 +14,7 @@ from contextlib import ExitStack, contextmanager, suppress
 import msgspec
 
 from outcry.aliases import keep_released_names
-from outcry.client.faults import RecordUnusable, RefusedByNode
+from outcry.client.faults import RecordUnusable
 from outcry.client.store import RecordStore, wallet_store
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.formats import WRITTEN_LATER, is_later
@@ -32,7 +32,8 @@ class PendingTransaction(msgspec.Struct, eq=False):
     """A payment without a known outcome, and all versions of it that were `signed`.
 
     They have the same nonce, so at most one is executed. `wanted` is the same text whenever the
-    same payment is requested. Releases up to 0.3.0 wrote no `checksum`.
+    same payment is requested. No version has more than so many `actions`. Releases up to 0.3.0
+    wrote no `checksum`.
     """
 
     wanted: str
@@ -40,6 +41,7 @@ class PendingTransaction(msgspec.Struct, eq=False):
     signed: list[bytes]
     format: str = _FORMAT
     checksum: str = ""
+    actions: int = 1
 
     @property
     def key(self) -> str:
@@ -123,6 +125,12 @@ class PendingTransactions:
         if raw not in record.signed:
             _write(self._store, record, [*record.signed, raw])
 
+    def count_actions(self, record: PendingTransaction, actions: int) -> None:
+        """Store that a version has so many actions."""
+        if actions > record.actions:
+            record.actions = actions
+            _write(self._store, record, record.signed)
+
     def catch_up(self, record: PendingTransaction) -> None:
         """Add the versions that other programs, which wait for the same payment, have signed."""
         with suppress(RecordUnusable):  # the versions in memory can still be waited for
@@ -165,8 +173,8 @@ class PendingTransactions:
     def keeping_settled(self) -> Iterator[None]:
         """Delete the records of successful payments only once the body has come to a result.
 
-        A command prints its result in here, or ends with a refusal of a later step. If it ends in
-        any other way, its user knows of no payment, and repeats it.
+        A command prints its result in here. If it raises, its user repeats it, and that has to
+        resume the steps that have succeeded.
         """
         settled: dict[str, PendingTransaction] = {}
         outer, self._settled = self._settled, settled
@@ -174,15 +182,17 @@ class PendingTransactions:
         try:
             yield
             finish = self.settle
-        except RefusedByNode:
-            finish = self.settle
-            raise
         finally:
             self._settled = outer
             with ExitStack() as locks:
                 for record in settled.values():
                     locks.callback(self.release, record)
                     finish(record)
+
+    def end_settled(self) -> None:
+        """Delete the records that `keeping_settled` has so far, because their steps were undone."""
+        while self._settled:
+            self.end(self._settled.popitem()[1])
 
     def end_of(self, tx: bytes) -> None:
         """Delete the record of the transaction with this hash, which has succeeded."""
@@ -268,13 +278,13 @@ class LockedTransactions(PendingTransactions):
         if stored is None:
             self.end(record)
             return False
-        record.signed[:] = stored.signed
+        record.signed[:], record.actions = stored.signed, stored.actions
         return True
 
 
 def _write(store: RecordStore, record: PendingTransaction, signed: list[bytes]) -> None:
     """Give a record these versions: first in the store, so that none is sent if that fails."""
-    changed = PendingTransaction(record.wanted, record.since_ms, signed)
+    changed = PendingTransaction(record.wanted, record.since_ms, signed, actions=record.actions)
     changed.checksum = _checksum(changed)
     store.put(changed.key, changed)
     record.signed[:] = signed

@@ -41,10 +41,10 @@ from outcry.client.orders.cancelling import cancel_current
 from outcry.client.orders.hiding import check_order, commit_to, hide, send_reveal, wait_closed
 from outcry.client.orders.keys import Keys
 from outcry.client.orders.offers import Offers
-from outcry.client.orders.payments import Unconfirmed
 from outcry.client.orders.renewal import Renewal
 from outcry.client.orders.sending import Sending
 from outcry.client.orders.switch import keep_alive
+from outcry.client.orders.unconfirmed import Unconfirmed
 from outcry.client.prices.limits import Limits, refuse_limit
 from outcry.client.talk import AllSaid, room_name, sign_talk
 from outcry.client.terms.accepting import AcceptingTerms
@@ -120,7 +120,7 @@ class Trader(TraderAliases, Operator, Sending, Offers, Keys, AcceptingTerms):
         self._is_insisting = False
         self._renewal = Renewal()
         self._joiner = None
-        self._unconfirmed = Unconfirmed(wallet)
+        self._unconfirmed = Unconfirmed()
         self._on_signed: Callable[[Sequence[Action], bytes], None] | None = None
 
     @classmethod

@@ -70,8 +70,9 @@ class Wallet:
         self._file: Path | None = None
         self._stores: dict[StoreName, RecordStore] = {}
         self._allow_unrecorded = False
-        self.notes, self.payments = PendingTransactions(), PendingTransactions()
-        self.withdrawals = LockedTransactions()
+        under_way = wallet_store(None, "under-way")
+        self.notes, self.payments = PendingTransactions(under_way), PendingTransactions(under_way)
+        self.withdrawals = LockedTransactions(under_way)
 
     @classmethod
     def create(cls) -> Self:

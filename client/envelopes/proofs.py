@@ -8,10 +8,10 @@ validators' signatures under that. The validators are proven as for sealed order
 still replay a true proof of an earlier state, so none counts that is older than one seen before.
 """
 
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar
 
 import msgspec
 
@@ -22,7 +22,7 @@ from outcry.client.faults import AccountUnproven, ClientFault, RecordUnusable, R
 from outcry.client.transport.http import Nodes
 from outcry.exchange.money.accounts import KeyRecord, leaf_of
 from outcry.exchange.money.nonces import NonceWindow
-from outcry.exchange.types.events import ActionRejected
+from outcry.exchange.types.events import ActionRejected, Rejected
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.hashing import digest
@@ -43,6 +43,7 @@ _HISTORY: Final = "outcry/history/1"
 _EVENTS_FIELD: Final = 4  # of an encoded block
 _UNPROVEN: Final = (ValueError, *UNDECODABLE)
 
+E = TypeVar("E", Rejected, ActionRejected)
 Validators = Callable[[], Awaitable[ValidatorSet]]
 """Gives the present validators, as far as they are proven."""
 
@@ -81,6 +82,21 @@ class ProvenAccount:
         window = NonceWindow()
         window.next, window.gaps = key.next_nonce, int.from_bytes(key.nonces)
         return nonce < window.next and not window.is_free(nonce)
+
+
+class Rejections(NamedTuple):
+    """The error codes of an envelope's `actions` by position, and the `codes` of the whole."""
+
+    actions: dict[int, str]
+    codes: set[str]
+
+    def cover(self, count: int) -> bool:
+        """Whether an envelope with so many actions has used its nonce, and none was executed.
+
+        A `Together` group fails whole with the code of one action. Any other refusal of the whole
+        may be that of a replay, or leave the nonce free.
+        """
+        return len(self.actions) >= count or not self.codes.isdisjoint(self.actions.values())
 
 
 class _Position(NamedTuple):
@@ -153,18 +169,18 @@ class Proofs:
         """
         return counter_in(await self.state(), tag)
 
-    async def rejections(self, identity: bytes, height: int) -> set[int]:
-        """The positions of an envelope's actions that the signed history shows as rejected, in the
-        block at `height` or soon after. It is empty if no node proves any.
+    async def rejections(self, identity: bytes, height: int) -> Rejections:
+        """What the signed history shows as rejected of an envelope, in the block at `height` or
+        soon after. That is nothing if no node proves any.
         """
         path = f"/v1/blocks/{height}/signed-events"
         for endpoint in tuple(self._nodes.endpoints):
             with suppress(ClientFault, *_UNPROVEN):
                 view = await self._nodes.get_from(endpoint, path, SignedEventsView)
                 blocks = _signed_blocks(view, await self._validators(), self._network)
-                if found := {one for block in blocks for one in _rejected_in(block, identity)}:
+                if any(found := _rejections_in(blocks, identity)):
                     return found
-        return set()
+        return Rejections({}, set())
 
     async def believed_height(self, told: int, address: bytes) -> int:
         """A height that a node has told, as far as it can be true; `address` is the asker's.
@@ -282,12 +298,16 @@ def _signed_blocks(view: SignedEventsView, known: ValidatorSet, network: bytes) 
     return blocks
 
 
-def _rejected_in(block: bytes, identity: bytes) -> Iterator[int]:
-    """The positions of an envelope's actions that were rejected in an encoded block."""
-    start = [ActionRejected.__struct_config__.tag, identity]
-    for event in msgspec.msgpack.decode(block)[_EVENTS_FIELD]:
-        if event[: len(start)] == start:
-            yield msgspec.convert(event, ActionRejected).position
+def _rejections_in(blocks: list[bytes], identity: bytes) -> Rejections:
+    """What was rejected of an envelope in encoded blocks."""
+    events = [event for block in blocks for event in msgspec.msgpack.decode(block)[_EVENTS_FIELD]]
+
+    def own(kind: type[E]) -> list[E]:
+        start = [kind.__struct_config__.tag, identity]
+        return [msgspec.convert(event, kind) for event in events if event[: len(start)] == start]
+
+    actions = {one.position: one.code for one in own(ActionRejected)}
+    return Rejections(actions, {one.code for one in own(Rejected)})
 
 
 def _check_root(

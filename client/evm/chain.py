@@ -22,6 +22,7 @@ from outcry.client.evm.rpc import Rpc, integer
 from outcry.client.evm.sending import Done, Sending
 from outcry.client.faults import ChainRefused, ClientFault, NodeMisbehaved, Reverted, Unmined
 from outcry.client.logs import get_logger
+from outcry.client.pending import PendingTransaction
 from outcry.client.transport.polling import poll
 from outcry.client.wallet import Wallet
 from outcry.evm.payability import try_payment
@@ -292,8 +293,16 @@ class Chain:
 
     async def act(self, actions: bytes) -> Mined:
         """Send encoded actions for the wallet to the vault; see `Trader.insist`."""
+        mined, record = await self._request(actions)
+        self._wallet.notes.settle(record)
+        return mined
+
+    async def _request(self, actions: bytes, wanted: str = "") -> tuple[Mined, PendingTransaction]:
+        """`act`, whose caller ends or releases the record. `wanted` tells a repetition, in place of
+        the actions."""
         await self._pin.require()
-        done = await self._sent_once(self._genesis.vault, calldata(ACT, actions), "request")
+        data = calldata(ACT, actions)
+        done = await self._sent_once(self._genesis.vault, data, "request", wanted=wanted)
         try:
             mined = self._mined(done)
             if mined.entry is None:
@@ -302,8 +311,7 @@ class Chain:
         except BaseException:
             self._sending.release(done)  # a repeated call asks again, and sends nothing
             raise
-        self._sending.end(done)
-        return mined
+        return mined, done.note
 
     async def accumulator(self, entry: int) -> bytes:
         """Return the running hash of the vault's inbox after the given entry.
@@ -377,9 +385,11 @@ class Chain:
         self._sending.end(done)
         return self._mined(done)
 
-    async def _sent_once(self, to: bytes, data: bytes, what: str, wei: int = 0) -> Done:
+    async def _sent_once(
+        self, to: bytes, data: bytes, what: str, wei: int = 0, wanted: str = ""
+    ) -> Done:
         """The same; the caller ends or releases its note."""
-        wanted = self._wanted(what, to.hex(), keccak(data).hex(), wei)
+        wanted = wanted or self._wanted(what, to.hex(), keccak(data).hex(), wei)
         done = await self._sending.earlier(wanted)
         return done or await self._carry_out(self._call(to, data, wei), what, wanted)
 

@@ -75,7 +75,7 @@ class Outcomes(Renewing):
         Errors: `OrderRejected` with the code of the first rejected action, or with E209 if a market
         order has filled nothing; any error from `wait_executed`.
         """
-        given = sent if is_joined(sent) else _id_of(sent)
+        given = sent if is_joined(sent) else id_of(sent)
         done = await self.wait_executed(given, deadline_s=deadline_s)
         if done.rejections:
             raise await self._rejection(sent, done)
@@ -123,7 +123,7 @@ class Outcomes(Renewing):
         """The actions of a call; none if they were not sent from here lately."""
         if is_joined(given):
             return given.joined[given.first : given.first + given.actions]
-        sent = self._submitter.lately.find(self._submitter.lately.newest(_id_of(given)))
+        sent = self._submitter.lately.find(self._submitter.lately.newest(id_of(given)))
         return sent.actions if sent else ()
 
     async def wait_executed(
@@ -148,7 +148,7 @@ class Outcomes(Renewing):
         intent = self._intent_of(given)
         try:
             if intent is None:
-                return self._accepted(await self._ended(_id_of(given), until), None)
+                return self._accepted(await self._ended(id_of(given), until), None)
             found = self._accepted(await self._turn_of(intent, until), intent)
             if intent.is_shown_by is not None and not found.rejections:
                 await self._prove(intent, intent.is_shown_by)
@@ -159,7 +159,7 @@ class Outcomes(Renewing):
         return found
 
     def _intent_of(self, sent: Submission | bytes | str) -> Intent | None:
-        return self._submitter.lately.find(_id_of(sent))
+        return self._submitter.lately.find(id_of(sent))
 
     async def _turn_of(self, intent: Intent, until: float) -> EnvelopeView:
         """The status of an intent's envelope that was executed, or else of its last one.
@@ -267,7 +267,7 @@ class Outcomes(Renewing):
 
     async def placed_by(self, identity: Submission | bytes | str) -> list[OrderView]:
         """Return the orders that an executed envelope placed."""
-        sent, identity = identity, self._submitter.lately.newest(_id_of(identity))
+        sent, identity = identity, self._submitter.lately.newest(id_of(identity))
         try:
             status = await self.envelope(identity)
             height, rejections = status.height, status.rejections
@@ -403,5 +403,6 @@ def _with_others(fault: faults.OrderRejected, actions: int) -> faults.OrderRejec
     return fault
 
 
-def _id_of(sent: Submission | bytes | str) -> bytes:
+def id_of(sent: Submission | bytes | str) -> bytes:
+    """The id of an envelope, in whichever form a caller names it."""
     return envelope_id(getattr(sent, "id", sent))

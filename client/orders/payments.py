@@ -6,8 +6,8 @@ A refusal leaves the note, too: the node may have kept the bytes.
 """
 
 from abc import abstractmethod
-from collections.abc import AsyncIterator, Iterable, Iterator, Sequence
-from contextlib import asynccontextmanager, contextmanager, suppress
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
+from contextlib import asynccontextmanager, suppress
 from dataclasses import replace
 from typing import Final
 
@@ -16,7 +16,7 @@ import trio
 from outcry.client.envelopes.intents import Intent, read_envelope
 from outcry.client.envelopes.joiner import Joiner
 from outcry.client.envelopes.refusals import FUNDS
-from outcry.client.envelopes.submission import EXECUTED, LIFETIME_BLOCKS, Submission
+from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission
 from outcry.client.faults import (
     ClientFault,
     OrderRejected,
@@ -24,18 +24,16 @@ from outcry.client.faults import (
     PaymentInDoubt,
     RefusedByNode,
 )
-from outcry.client.orders.outcomes import Outcomes
+from outcry.client.orders.outcomes import Outcomes, id_of
+from outcry.client.orders.unconfirmed import Note, PaymentKey, Unconfirmed
 from outcry.client.pending import PendingTransaction
 from outcry.client.views import EnvelopeView
-from outcry.client.wallet import Wallet
 from outcry.exchange.admission import check_actions
 from outcry.exchange.envelope import envelope_id
 from outcry.exchange.types.actions import Action, Pay, Transfer, Withdraw
 from outcry.exchange.types.faults import UnknownAccount, UnknownRecipient
 from outcry.primitives import codec
 
-SENDING_ITEMS_MAX: Final = 64  # payments under way at a time; further calls wait
-UNCONFIRMED_ITEMS_MAX: Final = 256  # accepted and not waited for; the oldest then loses its note
 SETTLING_S_MAX: Final = 5.0  # an uncovered payment waits so long for the envelope before it
 WITNESSES_MIN: Final = 2  # nodes that have to show a rejection for which there is no proof
 
@@ -46,54 +44,13 @@ _NOT_REPEATED: Final = (
 )
 
 
-class Unconfirmed:
-    """The noted payments of one connection whose outcome the program has not asked for yet."""
-
-    def __init__(self, wallet: Wallet) -> None:
-        self._wallet = wallet
-        self._items: dict[Intent, PendingTransaction] = {}
-        self.sending = trio.Semaphore(SENDING_ITEMS_MAX)
-
-    def add(self, intent: Intent, record: PendingTransaction) -> None:
-        """Keep a payment's note until it is confirmed."""
-        self._items[intent] = record
-        if len(self._items) > UNCONFIRMED_ITEMS_MAX:
-            self._settle([self._items.pop(next(iter(self._items)))])
-
-    def find(self, intent: Intent | None) -> PendingTransaction | None:
-        """The note of an intent, if it has one here."""
-        return None if intent is None else self._items.get(intent)
-
-    def remove(self, intent: Intent) -> PendingTransaction | None:
-        """Hand the note of an intent over to the caller."""
-        return self._items.pop(intent, None)
-
-    @contextmanager
-    def closing(self) -> Iterator[None]:
-        """Afterwards delete the notes that are held; if the body raises, leave them behind."""
-        try:
-            yield
-            self._settle(self._items.values())
-        finally:
-            for record in self._items.values():
-                self._wallet.withdrawals.release(record)
-
-    def _settle(self, records: Iterable[PendingTransaction]) -> None:
-        """Delete notes, but not those that an error has left to a repetition."""
-        notes = self._wallet.withdrawals
-        for record in records:
-            if record in notes.held:
-                notes.settle(record)
-
-
 class Payments(Outcomes):
     """The methods of `Trader` that note an envelope before they send it."""
 
     _joiner: Joiner | None
     _unconfirmed: Unconfirmed
-    _command: tuple[str, bool] | None = (
-        None  # the purpose and `another` of all that a command sends
-    )
+    _command: tuple[str, bool] | None = None
+    """The purpose and `another` of all that a command sends."""
 
     @abstractmethod
     async def batch(
@@ -104,6 +61,12 @@ class Payments(Outcomes):
     @abstractmethod
     async def _prepared(self, actions: Sequence[Action]) -> Sequence[Action]:
         """The actions as they are signed: with confirmed terms, and each market order limited."""
+
+    @abstractmethod
+    async def _insist_noted(
+        self, actions: Sequence[Action], wanted: str, *, another: bool
+    ) -> tuple[Submission, PendingTransaction]:
+        """Send or resume a request through the vault, and go on holding its record."""
 
     @asynccontextmanager
     async def once(
@@ -119,35 +82,74 @@ class Payments(Outcomes):
         Errors: `PaymentInDoubt`, `RecordUnusable`.
         """
         sent = await self._send_noted(actions, purpose, another=another)
-        intent = self._submitter.lately.find(sent.id)
-        if intent is None or (record := self._unconfirmed.remove(intent)) is None:
-            yield sent  # through the vault, which has notes of its own
-            return
-        async with self._ending(record, sent):
+        async with self._ending(self._unconfirmed.remove(self._key_of(sent)), sent):
             yield sent
 
     async def _send_noted(
         self, actions: Sequence[Action], purpose: str = "", *, another: bool = False
     ) -> Submission:
         """Send or resume a payment. Its note lasts until the program has learned the outcome."""
-        if self._is_insisting:
-            return await self.batch(actions)
         check_actions(list(actions))
         another |= self._command is not None and self._command[1]
-        wanted = self._wanted(purpose or codec.encode(list(actions)).hex())
+        purpose = purpose or codec.encode(list(actions)).hex()
+        wanted, requested = self._wanted(purpose), self._requested(purpose)
+        self._check_other_way(wanted if self._is_insisting else requested, another=another)
+        if self._is_insisting:
+            sent, record = await self._insist_noted(actions, requested, another=another)
+            self.wallet.notes.count_actions(record, len(actions))
+            self._unconfirmed.add(sent.id, Note(self.wallet.notes, record))
+            return sent
         actions = await self._prepared(actions)
 
-        async def send(*_: object) -> Submission:
+        async def pay() -> Submission:
             async with self._unconfirmed.sending:
                 return await self._begin_or_resume(actions, wanted, another=another)
 
-        if self._joiner is None:
-            return await send()
-        return await self._joiner.submit(self.address, actions, LIFETIME_BLOCKS, send, alone=True)
+        return await (pay() if self._joiner is None else self._in_turn(self._joiner, actions, pay))
+
+    def _check_other_way(self, wanted: str, *, another: bool) -> None:
+        """Raise `PaymentInDoubt` if the same payment was begun through a node and is now to go
+        through the vault, or the reverse. The two ways share no nonce."""
+        notes, is_request = self.wallet.withdrawals, not self._is_insisting
+        if another:
+            (self.wallet.notes if is_request else notes).left(wanted, another=True)
+        elif begun := [one for one in notes.starting_with(wanted) if one.wanted == wanted]:
+            raise PaymentInDoubt.by_other_way(begun[0].since_ms, through_vault=is_request)
+
+    async def _in_turn(
+        self, joiner: Joiner, actions: Sequence[Action], pay: Callable[[], Awaitable[Submission]]
+    ) -> Submission:
+        """Pay in the joiner's task. That goes on if the caller is cancelled, and then leaves the
+        note to a repetition."""
+        sent, is_abandoned = None, False
+
+        def leave_if_abandoned() -> None:
+            if sent is not None and is_abandoned:
+                self._unconfirmed.remove(self._key_of(sent)).release()
+
+        async def send(*_: object) -> Submission:
+            nonlocal sent
+            sent = await pay()
+            leave_if_abandoned()
+            return sent
+
+        try:
+            return await joiner.submit(self.address, actions, LIFETIME_BLOCKS, send, alone=True)
+        except trio.Cancelled:
+            is_abandoned = True
+            leave_if_abandoned()
+            raise
+
+    def _key_of(self, given: Submission | bytes | str) -> PaymentKey:
+        return self._intent_of(given) or id_of(given)
 
     def _wanted(self, purpose: str) -> str:
         """What tells the notes of one payment from all others."""
         return f"send {self.network.hex()} {self.address.hex()} {purpose}"
+
+    def _requested(self, purpose: str) -> str:
+        """`_wanted` for a payment through the vault."""
+        return f"request to {self._wanted(purpose)}"
 
     async def _begin_or_resume(
         self, actions: Sequence[Action], wanted: str, *, another: bool
@@ -166,6 +168,7 @@ class Payments(Outcomes):
                 record = notes.begin(wanted, wire)
             else:
                 notes.add(record, wire)
+            notes.count_actions(record, len(actions))
 
         intent.on_signed = note
         try:
@@ -181,7 +184,7 @@ class Payments(Outcomes):
         assert record is not None, "it was signed"
         if is_at_stake and (nonce := intent.nonce) is not None:
             intent.is_shown_by = lambda account: account.has_used(submitter.public, nonce)
-        self._unconfirmed.add(intent, record)
+        self._unconfirmed.add(intent, Note(notes, record))
         return sent
 
     async def _resume(self, intent: Intent, record: PendingTransaction) -> Submission:
@@ -249,63 +252,58 @@ class Payments(Outcomes):
         self, given: Submission | bytes | str, deadline_s: float | None
     ) -> EnvelopeView:
         """See `Outcomes`. An outcome that reaches the program ends the note of its payment."""
-        intent = self._intent_of(given)
-        if intent is None or (record := self._unconfirmed.find(intent)) is None:
+        if (note := self._unconfirmed.find(key := self._key_of(given))) is None:
             return await super()._executed(given, deadline_s)
-        notes = self.wallet.withdrawals
         try:
             found = await super()._executed(given, deadline_s)
             if not found.rejections:
-                notes.settle(record)
-            elif await self._is_rejected(intent.current, len(intent.actions)):
-                notes.end(record)
-            else:
-                return found
-            self._unconfirmed.remove(intent)
+                note.settle()
+            if not found.rejections or await self._end_if_rejected(note, given):
+                self._unconfirmed.discard(key)
             return found
         except ClientFault as fault:
-            fault.add_note(_SAFE_TO_REPEAT)
+            if isinstance(fault, RefusedByNode) and await self._end_if_rejected(note, given):
+                self._unconfirmed.discard(key)
+            else:
+                fault.add_note(_SAFE_TO_REPEAT)
             raise
         finally:
-            notes.release(record)
+            note.release()
 
     async def _rejection(
         self, given: Submission | bytes | str, done: EnvelopeView
     ) -> OrderRejected:
         """See `Outcomes`. It also says if the payment's note has stayed."""
         fault = await super()._rejection(given, done)
-        if self._unconfirmed.find(self._intent_of(given)) is not None:
+        if self._unconfirmed.find(self._key_of(given)) is not None:
             fault.add_note(_NOT_REPEATED)
         return fault
 
     @asynccontextmanager
-    async def _ending(self, record: PendingTransaction, sent: Submission) -> AsyncIterator[None]:
+    async def _ending(self, note: Note, sent: Submission) -> AsyncIterator[None]:
         """Delete a note after the body. If that raises, the note stays, unless the payment is known
         to be rejected."""
-        notes = self.wallet.withdrawals
         try:
             yield
-            notes.settle(record)
-        except OrderRejected as fault:  # perhaps of another envelope
-            if await self._is_rejected(self._submitter.lately.newest(sent.id), sent.actions):
-                notes.end(record)
-            else:
+            note.settle()
+        except RefusedByNode as fault:  # perhaps of another envelope
+            if not await self._end_if_rejected(note, sent) and isinstance(fault, OrderRejected):
                 fault.add_note(_NOT_REPEATED)
             raise
         finally:
-            notes.release(record)
+            note.release()
 
-    async def _is_rejected(self, identity: bytes, actions: int) -> bool:
-        """Whether two nodes, or else the signed history, show all of its actions as rejected.
+    async def _end_if_rejected(self, note: Note, given: Submission | bytes | str) -> bool:
+        """Delete a note if the signed history shows that none of its actions is ever executed.
 
-        One node could say so of a payment that was made, and have it made twice.
+        A node could say so of a payment that was made, and have it made twice.
         """
+        identity = self._submitter.lately.newest(id_of(given))
         views = await self._submitter.delivery.views(identity)
-        executed = [one for one in views if one.state in EXECUTED]
-        denying = [one for one in executed if len(one.rejections) >= actions]
-        if len(denying) == len(executed) >= WITNESSES_MIN:
-            return True
-        for height in {one.height or 0 for one in denying}:
-            if len(await self._proofs.rejections(identity, height)) == actions:
+        for height in {one.height for one in views if one.height and (one.rejections or one.code)}:
+            shown = await self._proofs.rejections(identity, height)
+            is_request = note.records is self.wallet.notes  # which has no second turn
+            if shown.cover(note.record.actions) or (is_request and shown.codes):
+                note.end()
                 return True
         return False

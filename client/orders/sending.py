@@ -36,10 +36,10 @@ class Sending(Money):
         `NodeUnreachable` mean that nothing was executed, if the node is honest. After
         `OutcomeUnknown` or `ReceiptInvalid`, the envelope may still be executed.
         """
-        if self._is_insisting:
-            return await self.insist(actions)
         if self._command is not None:
             return await self._send_noted(actions, self._command[0])
+        if self._is_insisting:
+            return await self.insist(actions)
         actions = await self._prepared(actions)
         if self._joiner is None:
             return await self._send_envelope(actions, lifetime_blocks)

@@ -47,7 +47,7 @@ MISTAKES = {
         "pay", "once", Payments._begin_or_resume, "notes.left(wanted, another=another)", "None"
     ),
     "rejection-on-the-nodes-word": Mistake(
-        "pay", "once", Payments._is_rejected, ">= WITNESSES_MIN", ">= 1"
+        "pay", "once", Payments._end_if_rejected, "shown.cover(note.record.actions)", "True"
     ),
     "later-terms-trusted": Mistake(
         "buy (later market)",

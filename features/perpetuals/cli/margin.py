@@ -175,6 +175,7 @@ async def _add_isolated(
         else:
             return sent
         await holder.confirm(await holder.transfer(token, amount, 0))
+    trader.wallet.withdrawals.end_settled()
     raise refusal
 
 

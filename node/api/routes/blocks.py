@@ -142,7 +142,9 @@ async def read_signed_events(call: Call[HeightQuery, Nothing]) -> SignedEventsVi
         size = 0
         for count, block in enumerate(blocks, 1):
             if (size := size + len(block.encoded)) > EVENTS_BYTES_MAX:
-                raise NotFound("these blocks are too large for a proof; ask a second node instead")
+                raise NotFound(
+                    "these blocks are too large for a proof; replay them from /v1/export"
+                )
             if (state := block.checkpointed) and (signed := node.checkpoint(block.height)):
                 return SignedEventsView(
                     history_before=hexed(blocks[0].history_before),
@@ -155,7 +157,7 @@ async def read_signed_events(call: Call[HeightQuery, Nothing]) -> SignedEventsVi
                 )
         node.want_checkpoint()
         await trio.sleep(LOOK_S)
-    raise NotFound(f"block {first} is not among this node's newest; ask a second node instead")
+    raise NotFound(f"block {first} is not among this node's newest; ask another node")
 
 
 async def read_raw(call: Call[RawQuery, Nothing]) -> Response:

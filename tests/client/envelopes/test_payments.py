@@ -3,8 +3,10 @@
 from contextlib import suppress
 
 import pytest
+import trio
 from msgspec import msgpack
 
+from outcry import client
 from outcry.client import (
     ClientFault,
     OrderRejected,
@@ -16,9 +18,9 @@ from outcry.client import (
 from outcry.client.envelopes.intents import read_envelope
 from outcry.client.envelopes.proofs import HEIGHT_AHEAD_BLOCKS_MAX
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS
-from outcry.client.orders import payments
+from outcry.client.orders import unconfirmed
 from outcry.client.synchronous import Trader
-from outcry.exchange.types.actions import Pay
+from outcry.exchange.types.actions import Pay, Together
 from outcry.exchange.types.events import ActionRejected
 from outcry.features.perpetuals.types.actions import RemoveMargin
 from outcry.testing import local_node
@@ -209,11 +211,11 @@ def test_an_old_proof_from_before_an_equal_deposit_proves_no_rejection(scene):
     assert scene.paid() == 100
 
 
-def reject(scene, actions):
+def reject(scene, actions, **options):
     with (
         scene.program() as trader,
         pytest.raises(OrderRejected) as rejected,
-        trader.once(actions) as sent,
+        trader.once(actions, **options) as sent,
     ):
         trader.confirm(sent)
     return str(getattr(rejected.value, "__notes__", ""))
@@ -268,7 +270,7 @@ def test_unchanged_balances_prove_no_rejection_if_another_action_brings_the_mone
     assert scene.paid() == 100
 
 
-def test_two_nodes_confirm_a_rejection(scene):
+def test_a_payment_that_was_rejected_at_its_turn_leaves_no_note(scene):
     """Another payment takes the money after it was checked."""
 
     def script(request):
@@ -278,8 +280,52 @@ def test_two_nodes_confirm_a_rejection(scene):
 
     scene.liar.script = script
     with pytest.raises(OrderRejected, match="when its turn came"):
-        scene.pay(1_000, scene.liar.node.url)
+        scene.pay(1_000)
     assert scene.notes() == []
+
+
+def test_a_second_node_s_word_proves_no_rejection(scene):
+    scene.liar.script = showing_outcome(rejections=[[0, "E105"]])
+    for _ in range(2):
+        with pytest.raises(OrderRejected):
+            scene.pay(100, scene.liar.url.replace("127.0.0.1", "localhost"))
+    assert scene.paid() == 100
+
+
+def test_a_group_that_was_rejected_whole_can_be_given_again(scene):
+    payments = (Pay(DOLLAR, dollars * USD, scene.payee.account) for dollars in (100, 1_500))
+    actions = [Together(), *payments]
+    with scene.program() as trader, pytest.raises(RefusedByNode), trader.once(actions) as sent:
+        trader.confirm(sent)
+    scene.liar.node.deposit(scene.payer.address, USD=1_000)
+    with scene.program() as trader, trader.once(actions) as sent:
+        trader.confirm(sent)
+    assert scene.paid() == 1_600
+
+
+def test_a_partial_rejection_stays_one_if_the_repetition_has_fewer_actions(scene):
+    small, large = (Pay(DOLLAR, dollars * USD, scene.payee.account) for dollars in (100, 5_000))
+    for actions in [small, large], [small], [small]:
+        reject(scene, actions, purpose="invoice 7")
+    assert scene.paid() == 100
+
+
+@pytest.mark.parametrize("join", [False, True])
+async def test_a_payment_whose_caller_was_cancelled_is_resumed(scene, join):
+    impatient, token = trio.CancelScope(), trio.lowlevel.current_trio_token()
+
+    def script(request):
+        if request.envelopes:
+            trio.from_thread.run_sync(impatient.cancel, trio_token=token)
+
+    wallet = Wallet.load(scene.file, "secret")
+    async with client.Trader.connect(scene.liar.url, wallet, join=join) as trader:
+        scene.liar.script = script
+        with impatient:
+            await trader.pay("USD", 100, scene.payee.account)
+        assert impatient.cancelled_caught
+        await trader.confirm(await trader.pay("USD", 100, scene.payee.account))
+    assert scene.paid() == 100
 
 
 def test_a_rejected_transfer_to_an_own_account_can_simply_be_repeated(scene):
@@ -307,7 +353,7 @@ def test_a_noted_payment_is_never_signed_with_another_key(scene):
 
 
 def test_equal_payments_that_nobody_waits_for_are_all_made_and_leave_no_notes(scene, monkeypatch):
-    monkeypatch.setattr(payments, "UNCONFIRMED_ITEMS_MAX", 2)
+    monkeypatch.setattr(unconfirmed, "UNCONFIRMED_ITEMS_MAX", 2)
     for _ in range(2):
         with scene.program() as trader:
             for _ in range(3):

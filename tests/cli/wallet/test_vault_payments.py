@@ -1,0 +1,117 @@
+"""A payment through the vault is made once, as one through a node is."""
+
+from contextlib import suppress
+
+import pytest
+
+from outcry.cli.connect import speak_through_vault
+from outcry.client import NotExecuted, OrderRejected, Wallet
+from outcry.client.orders.outcomes import Outcomes
+from outcry.client.synchronous import Trader
+from outcry.testing import local_node
+from tests.client.envelopes.test_payments import Scene, denying, dollars_left
+from tests.lying.messages import answer
+from tests.lying.proxy import LyingNode, honest
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(scope="module")
+def liar():
+    with local_node(vault=True, realtime=True) as node, LyingNode(node) as proxy:
+        yield proxy
+
+
+@pytest.fixture
+def scene(liar, outcry, tmp_path, monkeypatch):  # noqa: ARG001  # `outcry` clears the variables
+    scene = Scene(liar, tmp_path / "wallet.json")
+    liar.node.mint(scene.payer.address, USD=1)  # and coins for gas
+    monkeypatch.setenv("OUTCRY_NODE", liar.url)
+    monkeypatch.setenv("OUTCRY_WALLET", str(scene.file))
+    yield scene
+    speak_through_vault("")
+
+
+@pytest.fixture
+def insist(scene, outcry):
+    return lambda *words: outcry("--through-vault", scene.liar.node.evm, *words)
+
+
+@pytest.fixture(params=["account transfer", "withdraw"])
+def paying(request, scene):
+    return *request.param.split(), "100", "USD", "--to", scene.payee.address
+
+
+def program(scene):
+    node = scene.liar.node
+    return Trader.connect(node.url, Wallet.load(scene.file, "secret"), evm=node.evm)
+
+
+def rejecting(request):
+    if request.path.startswith("/v1/envelopes/") and (real := request.forward()).status == 200:
+        return answer(real.json() | {"rejections": [[0, "E105"]]})
+    return None
+
+
+def test_a_false_rejection_does_not_make_a_repetition_pay_again(scene, insist, paying):
+    scene.liar.script = rejecting
+    for _ in range(2):
+        assert "--another" in insist(*paying).err
+    assert dollars_left(scene) == 900
+
+
+def test_a_payment_that_a_node_may_still_hold_does_not_go_through_the_vault_too(
+    scene, outcry, insist, paying
+):
+    scene.liar.script = denying("E105", forwards=False)
+    assert outcry(*paying).code
+    scene.liar.script = honest
+    assert "E584" in insist(*paying).err
+    assert dollars_left(scene) == 900
+
+
+def test_a_payment_through_the_vault_does_not_go_through_a_node_too(scene, outcry, insist, paying):
+    scene.liar.script = rejecting
+    assert insist(*paying).code
+    scene.liar.script = honest
+    speak_through_vault("")
+    assert "E584" in outcry(*paying).err
+    assert outcry(*paying, "--another").code == 0
+    assert (dollars_left(scene), scene.notes()) == (800, [])
+
+
+def test_a_program_that_ends_before_the_outcome_resumes_its_payment(scene):
+    with suppress(InterruptedError), program(scene) as trader:
+        trader.through_vault().pay("USD", 100, scene.payee.account)
+        raise InterruptedError
+    for paid in 100, 200:
+        with program(scene) as trader:
+            vault = trader.through_vault()
+            vault.confirm(vault.pay("USD", 100, scene.payee.account))
+        assert (scene.paid(), scene.notes()) == (paid, [])
+
+
+def test_a_true_rejection_leaves_no_note(scene):
+    with program(scene) as trader:
+        vault = trader.through_vault()
+        with pytest.raises(OrderRejected):
+            vault.confirm(vault.pay("USD", 2_000, scene.payee.account))
+    assert scene.notes() == []
+
+
+def test_a_conversion_is_resumed_although_its_quote_has_changed(scene, insist, monkeypatch):
+    async def time_out(*_, **__):
+        raise NotExecuted(bytes(32), "unknown")
+
+    node = scene.liar.node
+    with Trader.connect(node.url, node.wallet(XOM=5_000)) as maker:
+        maker.confirm(maker.authorize())
+        maker.confirm(maker.sell("XOM-USD", 100, "1.00"))
+        maker.confirm(maker.sell("XOM-USD", 2_000, "1.01"))
+    words = "convert", "100", "USD", "XOM", "--limit", "90", "--yes"
+    with monkeypatch.context() as patch:
+        patch.setattr(Outcomes, "confirm", time_out)
+        assert insist(*words).code
+    node.wait_for_vault()
+    assert insist(*words).code == 0
+    assert dollars_left(scene) >= 899
