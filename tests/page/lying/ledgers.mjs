@@ -2,12 +2,15 @@
 // A browser keeps their journals and the proving keys in IndexedDB; here they are in memory.
 
 import * as crosschain from "../../../web/protocol/src/crosschain/index.ts";
-import { encoders, pause, queries } from "../../../web/protocol/src/index.ts";
+import { addressBytes, encoders, pause, queries } from "../../../web/protocol/src/index.ts";
 import * as notes from "../../../web/protocol/src/notes/index.ts";
 import { limitAmounts, placeProven } from "../../../web/protocol/src/states/index.ts";
 import { developmentWallet } from "../../../web/protocol/src/vault/development.ts";
 import { readOnly } from "../../../web/protocol/src/vault/index.ts";
-import { expect, serve, sum } from "./tab.mjs";
+import { expect, leaveBy, serve, sum } from "./tab.mjs";
+
+const FEE_MAX = { USD: 20, XOM: 20, ETH: 0.01, BTC: 0.001 }; // that the user accepts for one call
+const SHARES = 200_000_000n;
 
 const [keys, records, swaps] = [new Map(), new Map(), new Map()];
 let provingKeys;
@@ -40,7 +43,40 @@ async function beginSwap(page, direction, { id, assets }) {
   return { id: share.lockId, terms, scalar: share.scalar, request, paying: "unsigned" };
 }
 
+/** Confirm a proposal, unless the page shows an open transaction: then the user finishes that. */
+async function spend(page, propose) {
+  const wallet = await privateWallet(page);
+  const { holdings, journal } = wallet;
+  if (journal.pending) return notes.send(holdings, { journal, pending: journal.pending });
+  const proposal = await propose(wallet, (await page.load("notes/proposals.ts")).byProof);
+  const fees = proposal.facts.find(({ name }) => name === "Fees").value.split(" + ");
+  expect(fees.every((fee) => Number.parseFloat(fee) <= FEE_MAX[fee.split(" ").at(-1)]));
+  await proposal.run(() => {});
+}
+
+/** The user takes a standard size of shares that is shown as worth at most 1,000 USD. */
+async function fundOf(page, wallet) {
+  const [[fund], [view]] = [wallet.scan.funds, (await queries.funds.funds(page.api)).funds];
+  const { base, quote } = notes.offerFor(view, SHARES);
+  expect(base <= sum(page, "500", "XOM") && quote <= sum(page, "500", "USD"));
+  return [await page.load("notes/Funds.tsx"), { wallet, fund, view }];
+}
+
+/** Follow a transfer or a move for so many looks at most, and throw unless it is done by then. */
+async function follow(looks, look, find) {
+  let trouble = "";
+  const isOpen = (one) => one && one.stage !== "done" && !one.failure;
+  for (let left = looks; left > 0 && isOpen(find()); left--, await pause(250)) {
+    trouble = await look(find()).then(() => "", String);
+  }
+  if (find()?.stage !== "done") throw new Error(find()?.failure || trouble || find()?.stage);
+}
+
 const CALLS = {
+  async unlock({ account }, key) {
+    await notes.loadKernel();
+    keys.set(account, notes.SpendingKey.parse(key));
+  },
   async shield(page) {
     const wallet = await privateWallet(page);
     const amount = { token: page.network.token("USD").id, units: sum(page, "100", "USD") };
@@ -49,15 +85,95 @@ const CALLS = {
     const { byAccount } = await page.load("notes/proposals.ts");
     await byAccount(wallet, action, [amount], { kind: "shield", facts: [] }).run(() => {});
   },
-  /** The user sends 10 USD, or finishes the transaction that the page shows as open. */
-  async pay(page, to) {
-    const wallet = await privateWallet(page);
-    const { holdings, journal } = wallet;
-    if (journal.pending) return notes.send(holdings, { journal, pending: journal.pending });
+  /** The user sends 10 USD to a private address, or else to its own account. */
+  pay(page, to) {
     const amount = { token: page.network.token("USD").id, size: sum(page, "10", "USD") };
-    const order = { kind: "pay", ...amount, payee: notes.readAddress(to), memo: "" };
-    const { byProof } = await page.load("notes/proposals.ts");
-    await (await byProof(wallet, order)).run(() => {});
+    const target = to
+      ? { kind: "pay", payee: notes.readAddress(to), memo: "" }
+      : { kind: "withdraw", recipient: addressBytes(page.account) };
+    return spend(page, (wallet, byProof) => byProof(wallet, { ...amount, ...target }));
+  },
+  /** What the planner of loans sends for the first position, whose collateral is ETH. */
+  loan: (page, deed, amount) =>
+    spend(page, async (wallet, byProof) => {
+      const terms = await (await page.load("loans/LoansPage.tsx")).readTerms();
+      const slot = terms.pledged.findIndex(({ symbol }) => symbol === "ETH");
+      const wish = { deed, slot, amount, position: wallet.scan.positions[0] };
+      const plan = (await page.load("loans/plan.ts")).planOf(wish, terms);
+      expect(!plan.obstacle && !plan.problem);
+      const { orderOf } = await page.load("notes/Loans.tsx");
+      return byProof(wallet, orderOf(wallet, { wish, plan, terms }));
+    }),
+  shares: (page, how) =>
+    spend(page, async (wallet, byProof) => {
+      const [{ purchase, redemption, ticket }, context] = await fundOf(page, wallet);
+      if (how === "ticket") return ticket(context, SHARES, 10, []);
+      return how === "buy" ? byProof(wallet, purchase(context, SHARES)) : redemption(context, SHARES);
+    }),
+  async cancelTicket({ api, account, load }) {
+    const [{ ticket }] = (await queries.funds.tickets(api, { address: account })).tickets;
+    const { carryOut } = await load("orders/sending.ts");
+    await carryOut([encoders.cancelTicket(BigInt(ticket))], account);
+  },
+  /** The user accepts a plan whose costs are small, with the private money if that is unlocked. */
+  async leaveAll(page) {
+    if (keys.has(page.account)) {
+      (await page.load("notes/session.ts")).unlocked.value = (await privateWallet(page)).holdings;
+      (await page.load("loans/own.ts")).isWalletOpen.value = true;
+    }
+    await page.load("account/following.ts");
+    const plan = await (await page.load("leaving/plan.ts")).makePlan();
+    for (const { token, units } of plan.steps.flatMap(({ costs = [] }) => costs)) {
+      const { symbol } = page.network.token(token);
+      expect(units <= sum(page, `${FEE_MAX[symbol]}`, symbol));
+    }
+    await leaveBy(page, plan);
+  },
+  /** The user withdraws 10 USD, unless that is under way, and claims it if the page asks. */
+  async withdraw(page, looks) {
+    const { claim, followWithdrawal, withdraw } = await page.load("account/withdrawals.ts");
+    const { transfers, underWay } = await page.load("account/transfers.ts");
+    const { vault } = (await page.load("account/owner.ts")).presentOwner();
+    const [token, units] = [page.network.token("USD"), sum(page, "10", "USD")];
+    if (underWay.peek().length === 0) await withdraw(token, units, () => {});
+    const look = async (transfer) => {
+      const { stage, expectedMs, transaction } = transfer;
+      if (stage === "paying" && !("paying" in expectedMs) && !transaction) await claim(transfer);
+      await followWithdrawal(transfer, vault);
+    };
+    await follow(looks, look, () => transfers.peek()[0]);
+  },
+  /** The user deposits 10 USD, unless that is under way, and waits for it. */
+  async deposit(page, looks) {
+    const { deposit, followDeposit } = await page.load("account/deposits.ts");
+    const { transfers, underWay } = await page.load("account/transfers.ts");
+    const { vault } = (await page.load("account/owner.ts")).presentOwner();
+    const [token, units] = [page.network.token("USD"), sum(page, "10", "USD")];
+    if (underWay.peek().length === 0) await deposit(token, units, () => {});
+    const look = (transfer) => followDeposit(transfer, vault);
+    await follow(looks, look, () => transfers.peek()[0]);
+  },
+  /** The user moves 50 USD from its wallet or its account into the proven ledger, or goes on. */
+  async enter(page, source) {
+    const { enter, startMove } = await page.load("proven/moving.ts");
+    const { isUnderWay, move } = await page.load("proven/moves.ts");
+    const { tokens } = await (await page.load("proven/terms.ts")).readTerms();
+    const token = tokens.find(({ symbol }) => symbol === "USD");
+    if (!isUnderWay(move.peek())) await startMove(source, token, sum(page, "50", "USD"));
+    if (move.peek().stage === "in_wallet") await enter(move.peek());
+  },
+  /** Follow the stored move, and confirm its deposit when the page offers that. */
+  async follow(page, looks) {
+    const { followWithdrawal } = await page.load("account/withdrawals.ts");
+    const { underWay } = await page.load("account/transfers.ts");
+    const { vault } = (await page.load("account/owner.ts")).presentOwner();
+    const { move } = await page.load("proven/moves.ts");
+    await page.load("proven/following.ts");
+    const look = async (one) => {
+      for (const transfer of underWay.peek()) await followWithdrawal(transfer, vault);
+      if (one.stage === "in_wallet") await (await page.load("proven/moving.ts")).enter(one);
+    };
+    await follow(looks, look, () => move.peek());
   },
   /** The user wants at least 0.99 XOM for 1.05 USD. */
   async order(page) {
@@ -70,6 +186,10 @@ const CALLS = {
     const { sign } = await page.load("proven/signing.ts");
     const { consent } = await sign(owner, [base, quote], amounts, 60);
     await (await page.load("orders/sending.ts")).carryOut([placeProven(consent)], owner.account);
+  },
+  async cancelOrders({ api, account, load }) {
+    const { orders } = await queries.proven.orders(api, { address: account });
+    await (await load("proven/activity.ts")).cancelOrders(orders);
   },
   /** The user moves 50 USD out of the proven ledger, or sends the stored move again. */
   async leave(page) {

@@ -38,7 +38,7 @@ class Denier:
     def __call__(self, request):
         if request.envelopes:
             reply = request.forward()
-            if not _is_authorization(request.envelopes[0]):
+            if "receipt" in reply.json() and not _is_authorization(request.envelopes[0]):
                 self._names.append(reply.json()["receipt"]["envelope"])
             return reply
         if request.path.rpartition("/")[2] in self._names:
@@ -46,6 +46,51 @@ class Denier:
         if "purchases" in request.path:
             return answer(request.forward().json() | {"purchases": []})
         return None
+
+
+class Pretender:
+    """Calls each envelope executed without a rejection. It holds them back, unless told."""
+
+    def __init__(self, liar, *, is_passed_on=False):
+        self._liar, self._is_passed_on = liar, is_passed_on
+
+    def __call__(self, request):
+        if request.envelopes and not self._is_passed_on:
+            return self._liar.acknowledged(request)
+        if request.path.startswith("/v1/envelopes/"):
+            told = {"state": "executed", "height": 1, "code": "", "rejections": []}
+            return answer(told | {"id": request.path[-66:], "message": "", "next": ""})
+        return None
+
+
+class Hider:
+    """Refuses each proof, which it keeps in `held` and may pass on, and hides the log's growth."""
+
+    def __init__(self, *, is_passed_on=True):
+        self.held, self._is_passed_on, self._pool = [], is_passed_on, None
+
+    def __call__(self, request):
+        if request.path == "/v1/pool":
+            self._pool = self._pool or request.forward()
+            return self._pool
+        if request.path != "/v1/pool/spends":
+            return None
+        self.held.append(request)
+        if self._is_passed_on:
+            request.forward()
+        return refusal("E105")
+
+
+def changing(path, change):
+    """Return the script of a node that changes its answers at `path` in place."""
+
+    def script(request):
+        if request.path != path:
+            return None
+        change(body := request.forward().json())
+        return answer(body)
+
+    return script
 
 
 def after_authorizing(script):

@@ -20,7 +20,8 @@ const stored = new Map();
 const localStorage = { getItem: (name) => stored.get(name) ?? null, setItem: stored.set.bind(stored) };
 const events = { addEventListener() {}, dispatchEvent() {} };
 Object.assign(globalThis, events, { localStorage, window: globalThis });
-globalThis.document = { ...events, querySelector: leave }; // where a failed start is shown
+// A failed start is shown in an element that it looks for, and a link saves a file.
+globalThis.document = { ...events, querySelector: leave, createElement: () => ({ click() {} }) };
 
 const compiled = new Map();
 registerHooks({
@@ -57,6 +58,14 @@ export function expect(isSo) {
   if (!isSo) throw new Error("the user declines");
 }
 
+/** Confirm a plan for withdrawing everything, and throw the problems of its steps. */
+export async function leaveBy({ load }, plan) {
+  const { carryOutPlan, running } = await load("leaving/running.ts");
+  await carryOutPlan(plan);
+  const problems = running.peek().problems.filter(Boolean);
+  if (problems.length > 0) throw new Error(problems.join(" "));
+}
+
 /** Load the page from a node, connect the owner's wallet, and make a call once trading is on. */
 async function inTab(calls, told) {
   const [tab, [name, ...given]] = [++tabs, told.call];
@@ -76,6 +85,7 @@ async function inTab(calls, told) {
     const owner = { account: address.peek(), secret: told.owner, provider, trader: trader.peek() };
     await calls[name]({ api, network, load, ...owner }, ...given);
   } finally {
+    (await load("account/connecting.ts")).leave(); // which ends what this tab follows
     stream.close();
   }
 }

@@ -8,9 +8,8 @@ from outcry.features.notes.lib.records import Kind
 from outcry.features.notes.types.actions import Shield
 from tests.lying.judge import Intent, Judge
 from tests.lying.lies import SeededLies
-from tests.lying.messages import answer, refusal
 from tests.lying.proxy import LyingNode
-from tests.page.lying.scripts import Denier, Repeater, after_authorizing
+from tests.page.lying.scripts import Denier, Hider, Repeater, after_authorizing
 from tests.page.lying.tabs import AnyKey, open_tabs
 from tests.page.notes.test_private_money import moved
 from tests.sizes import sized
@@ -59,25 +58,13 @@ def test_seeded_lies_cost_a_shielding_nothing_beyond_its_amount(liar, tabs, wall
 
 @pytest.mark.parametrize("is_passed_on", sized([True], [True, False]))
 def test_a_private_payment_is_made_once_whatever_its_relayer_says(node, tabs, wallet, is_passed_on):
-    held, pools = [], []
-
-    def hide(request):
-        if request.path == "/v1/pool":  # the log seems not to grow
-            pools.append(request.forward().json())
-            return answer(pools[0])
-        if request.path != "/v1/pool/spends":
-            return None
-        held.append(request)
-        if is_passed_on:
-            request.forward()
-        return refusal("E105")
-
+    hide = Hider(is_passed_on=is_passed_on)
     with Trader.connect(node.url, node.wallet(USD=1)) as other:
         payee = other.notes.wallet(Wallet.create())
         assert tabs.call(wallet, ["shield"], pace=1) == ""
         words = ["pay", payee.address]
         assert tabs.call(wallet, words, hide, pace=1).startswith("Refused")
         assert tabs.call(wallet, words, pace=1) == ""
-        [request] = held
+        [request] = hide.held
         assert request.forward().json()["error"]["code"] == "E124"
         assert moved(payee, Kind.RECEIVED) == [10_000_000]

@@ -18,7 +18,7 @@ from tests.lying.proxy import LyingNode, honest
 from tests.page.browser import serious_faults, served
 from tests.page.frame.test_send import open_send, review
 from tests.page.loading.weight import PAGE
-from tests.page.lying.scripts import Repeater
+from tests.page.lying.scripts import Pretender, Repeater, after_authorizing, changing
 from tests.page.test_liquidity import expect_notice, field
 from tests.page.test_money import keys_of, open_account
 from tests.page.trading import Form, confirm_terms, fact, open_view, press, rows, show
@@ -100,18 +100,6 @@ def until(page, is_so):
     raise AssertionError("waited in vain")
 
 
-def changing(path, change):
-    """The script of a node that changes its answers at `path` in place."""
-
-    def script(request):
-        if request.path != path:
-            return None
-        change(body := request.forward().json())
-        return answer(body)
-
-    return script
-
-
 def payment(bob):
     grants = AnyKey(Scope.WITHDRAW | Scope.TRADE | Scope.TRANSFER)
     return Intent({Pay: 1}, {"USD": 10}, 10, receivers=[bob.wallet.account], grants=grants)
@@ -181,6 +169,48 @@ def test_a_payment_that_a_node_holds_back_is_called_neither_paid_nor_expired(
     expect(dialog := send(page)).to_contain_text("may still be executed")
     assert judge.close(case) == []
     expect(dialog).to_contain_text(PAID)
+
+
+def test_a_payment_that_the_exchange_has_rejected_is_not_called_paid(page, liar, node, bob):
+    """The node passes it on only when the money is in the margin."""
+    pretend = after_authorizing(Pretender(liar))
+    liar.script = pretend
+    expect(dialog := send(page)).to_contain_text("may still be executed")
+    with Trader.connect(node.url, Wallet.from_hex(page.wallet.secret)) as owner:
+        owner.confirm(owner.authorize())
+        owner.confirm(owner.perpetuals.add_margin("USD", 10_000))
+    before = bob.balances()
+    liar.deliver_all()
+    expect(dialog).to_contain_text("the signed balances do not show it")
+    assert bob.balances() == before
+
+
+def test_withdrawing_everything_goes_on_after_a_reload_at_each_step(page, liar, judge, node):
+    grants = AnyKey(Scope.WITHDRAW | Scope.TRADE | Scope.TRANSFER | Scope.CHAT)
+    intent = Intent(
+        {SignedWithdrawal: 2, RemoveMargin: 1}, {"USD": 10_000, "XOM": 500}, 505, grants=grants
+    )
+    with Trader.connect(node.url, Wallet.from_hex(page.wallet.secret)) as owner:
+        owner.confirm(owner.authorize())
+        owner.confirm(owner.perpetuals.add_margin("USD", 1_000))
+    case, dialog = judge.open(account(page), intent), page.get_by_role("dialog")
+    open_view(page, "Portfolio")
+    press(page, "Withdraw everything")
+    # Each page is heard until its key and the margin's envelope, or one withdrawal, have passed.
+    for verb, step in ("Confirm and withdraw", 3), ("Continue", 1), ("Continue", 1):
+        expect(dialog.get_by_role("button", name=verb)).to_be_visible()
+        liar.script = crash = Crash(step, is_passed_on=True)
+        press(dialog, verb)
+        until(page, lambda crash=crash: crash.has_come)
+        liar.script = honest
+        page.reload()
+    expect(dialog.get_by_role("status")).to_contain_text("Your accounts are empty")
+    assert judge.close(case, Told.DONE) == []
+    assert (case.after.held["USD"], case.after.held["XOM"]) == (0, 0)
+    page.keyboard.press("Escape")
+    page.reload()
+    expect(page.get_by_role("button", name="Withdraw everything")).to_be_visible()
+    expect(dialog).to_be_hidden()
 
 
 def test_no_call_is_signed_again_after_a_node_calls_its_nonce_used(page, liar, judge):

@@ -4,10 +4,13 @@ import pytest
 
 from outcry.client import Scope, Wallet
 from outcry.client.synchronous import Trader
-from outcry.features.proven.types.actions import PayProven, PlaceProven
+from outcry.exchange.envelope import SignedWithdrawal
+from outcry.features.proven.types.actions import CancelProven, PayProven, PlaceProven
 from tests.lying.judge import Intent, Judge
 from tests.lying.lies import SeededLies
+from tests.lying.messages import answer
 from tests.lying.proxy import LyingNode, honest
+from tests.lying.truth import ON_CHAIN
 from tests.page.lying.scripts import Denier, Repeater
 from tests.page.lying.tabs import AnyKey, open_tabs
 from tests.page.proven.test_proven_markets import cluster, node  # noqa: F401
@@ -17,6 +20,84 @@ pytestmark = pytest.mark.process
 
 ORDER = Intent({PlaceProven: 1}, loses="0.06")
 LEAVING = Intent({PayProven: 1}, loses=50, grants=AnyKey(Scope.WITHDRAW | Scope.TRANSFER))
+CANCELLING = Intent({CancelProven: 1})
+EVERYTHING = Intent(
+    {PayProven: 1, CancelProven: 1, SignedWithdrawal: 1},
+    {"USD": 10},
+    loses=110,
+    grants=AnyKey(Scope.WITHDRAW | Scope.TRADE | Scope.TRANSFER | Scope.CHAT),
+)
+ENTERING = {
+    "wallet": Intent({}, {ON_CHAIN: 50}),
+    "signed": Intent({SignedWithdrawal: 1}, {"USD": 50}, loses=1),
+}
+ROLLUP_S = 60
+LOOKS = {"lied to": 6, "honest": 400}
+
+
+def seeded(liar, seed):
+    return SeededLies(liar, seed, Wallet.create().account, delay_s_max=0.1)
+
+
+@pytest.mark.usefixtures("cluster")
+@pytest.mark.parametrize("source", ENTERING)
+def test_a_move_reaches_the_owners_proven_account_once_after_any_lies(node, source):  # noqa: F811
+    """The first move opens the account. For the second, the node names that of the seller."""
+
+    def misname(request):
+        if request.path != f"/v1/owners/{wallet.address.lower()}/proven":
+            return None
+        body = request.forward().json()
+        return answer(body | {"accounts": [one | {"state_account": 1} for one in body["accounts"]]})
+
+    def move(script):
+        """Begin a move or go on with it, and follow it to its end through an honest node."""
+        if failure := tabs.call(wallet, ["enter", source], script, has_stream=False, pace=1):
+            return failure
+        node.advance(ROLLUP_S)
+        tabs.call(wallet, ["follow", LOOKS["lied to"]], script, has_stream=False, pace=1)
+        return tabs.call(wallet, ["follow", LOOKS["honest"]], pace=1)
+
+    wallet = node.wallet(USD=1_000)
+    node.mint(wallet.address, USD=1_000)  # enough for a deposit that is wrongly repeated
+    with LyingNode(node) as liar, Judge(liar) as judge, open_tabs("ledgers.mjs", liar) as tabs:
+        assert tabs.call(wallet, ["enable"]) == ""
+        scripts = [
+            honest,
+            misname,
+            *(seeded(liar, it) for it in range(sized(1, 6))),
+            Repeater("E104"),
+        ]
+        for script in scripts:
+            case = judge.open(wallet.account, ENTERING[source])
+            if failure := move(script) and move(honest):
+                assert "executed after all" in failure  # and is on its way to the wallet
+            assert judge.close(case) == []
+            assert sum((case.before.free - case.after.free).values()) == 50
+
+
+@pytest.mark.usefixtures("cluster")
+def test_leaving_cancels_and_pays_a_proven_balance_once_after_any_lies(node):  # noqa: F811
+    wallet = node.wallet(USD=10)
+    node.mint(wallet.address, USD=100)
+    with (
+        Trader.connect(node.url, wallet, evm=node.evm) as owner,
+        LyingNode(node) as liar,
+        Judge(liar) as judge,
+        open_tabs("ledgers.mjs", liar) as tabs,
+    ):
+        owner.confirm(owner.authorize())
+        owner.proven.deposit("USD", 100)
+        assert tabs.call(wallet, ["enable"]) == ""
+        owner.confirm(owner.proven.buy("XOM-USD", 10, "0.9"))
+        case = judge.open(wallet.account, CANCELLING)
+        tabs.call(wallet, ["cancelOrders"], Repeater("E104", hides=100))
+        assert (judge.close(case), case.is_done) == ([], True)
+        owner.confirm(owner.proven.buy("XOM-USD", 10, "0.9"))
+        case = judge.open(wallet.account, EVERYTHING)
+        for script in seeded(liar, "leave"), Denier("E105"), honest:
+            failure = tabs.call(wallet, ["leaveAll"], script, has_stream=False, pace=1)
+        assert (judge.close(case), case.is_done, failure) == ([], True, "")
 
 
 @pytest.mark.usefixtures("cluster")
@@ -33,7 +114,7 @@ def test_orders_and_a_withdrawal_are_executed_once_and_within_their_limits(node)
             assert (judge.close(case), case.is_done) == ([], True), failure
         for seed in range(sized(4, 30)):
             case = judge.open(wallet.account, ORDER)
-            lies = SeededLies(liar, seed, Wallet.create().account, delay_s_max=0.1)
+            lies = seeded(liar, seed)
             tabs.call(wallet, ["order"], lies, has_stream=False)
             assert judge.close(case) == [], (seed, list(lies.told))
         case = judge.open(wallet.account, LEAVING)

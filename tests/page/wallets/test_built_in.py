@@ -19,6 +19,7 @@ from tests.page.wallets.packages import FOLDER, NODE, install_packages
 from tests.page.wallets.test_accounts import expect_arrival, withdraw
 
 BUILT_IN = "Built-in wallet with play money"
+FIRST_ORDER = "Buy XOM 20.00 at the market"
 FIREFOX = os.environ.get("FIREFOX") or shutil.which("firefox-esr") or shutil.which("firefox")
 NO_PRICE_SOURCES = {"oracle.source": []}  # on other chains a node would ask real exchanges
 NO_FIREFOX = "needs Firefox, on PATH or in FIREFOX: apt-get install firefox-esr"
@@ -31,8 +32,8 @@ def choose_built_in(page):
 
 @pytest.fixture(scope="module")
 def _offer(cluster):
-    with program(cluster, funded(cluster.layout, {"XOM": 100})) as maker:
-        maker.confirm(maker.sell("XOM-USD", "50", "1"))
+    with program(cluster, funded(cluster.layout, {"XOM": 1_000})) as maker:
+        maker.confirm(maker.sell("XOM-USD", "500", "1"))
         yield
 
 
@@ -40,7 +41,7 @@ def _offer(cluster):
 def test_three_clicks_make_a_trade_and_the_wallet_withdraws_after_a_reload(visit):
     page = visit(screen=PHONE)
     choose_built_in(page)
-    Form(page).element.get_by_role("button", name="Buy XOM").click()
+    press(Form(page).element, FIRST_ORDER)
     expect(page.get_by_role("region", name="Notices")).to_contain_text("Bought 20")
     page.reload()
     dialog = open_account(page)
@@ -62,6 +63,7 @@ def test_a_newcomer_trades_in_firefox(address_of):
 
 @pytest.mark.long
 @pytest.mark.full
+@pytest.mark.usefixtures("_offer")
 def test_the_wallet_goes_on_after_its_faucet_has_failed(visit):
     page = visit()
     page.route("**/faucet", lambda route: route.abort(), times=1)
@@ -70,7 +72,7 @@ def test_the_wallet_goes_on_after_its_faucet_has_failed(visit):
     expect(dialog.get_by_role("alert")).to_contain_text("The faucet has not answered")
     assert serious_faults(page) == []
     press(dialog, "Try again")
-    expect(Form(page).send).to_contain_text("Buy XOM")
+    expect(Form(page).send).to_have_text(FIRST_ORDER)
 
 
 def test_no_directory_brings_the_wallet_to_another_chain(cluster, visit, tmp_path, monkeypatch):

@@ -121,14 +121,15 @@ export async function withdraw(token: Token, units: bigint, onBegun: (id: string
   const isRequested = await detectContract(owner);
   if (askedFee(token.id) !== shownFee) throw new Error(t("account.withdrawal.newFee"));
   const terms = termsOf(token.id, units);
-  const [usual, wait, claims, status] = await Promise.all([
+  const [usual, wait, claims, status, onChain] = await Promise.all([
     expectedOfWithdrawal(vault, token.id, terms),
     waitOf(account, token.id, units),
     claimsOf(account),
     api.get<Status>("/v1/status"),
+    vault.lastRollup().catch(() => 0), // a key signs without the chain
   ]);
   const expectedMs = delayed(usual, wait);
-  const from = 1 + Math.max(status.rollup, ...claims.map((claim) => claim.rollup));
+  const from = 1 + Math.max(onChain, status.rollup, ...claims.map((claim) => claim.rollup));
   const what = { owner: account, token: token.id, units: `${units}`, from, expectedMs };
   if (isRequested) return requestWithdrawal(what, terms.fee, vault, onBegun);
   const earlier = await unfinished(token.id, `${units}`);
@@ -274,11 +275,18 @@ export async function followWithdrawal(transfer: Transfer, vault: Vault): Promis
       advance(transfer, { stage: "committing", place, finalMs });
     return;
   }
-  // The chain has the last word. The node's counts while the wallet cannot ask the chain.
-  const isPaid = await vault.isClaimed(rollup, index).catch(() => claim?.state === "paid");
-  if (isPaid) advance(transfer, { stage: "done", place });
-  else if (transfer.stage !== "paying") advance(transfer, { stage: "paying", place });
-  else if (transfer.transaction) {
+  if (transfer.stage === "paying" || advance(transfer, { stage: "paying", place })) {
+    await followPayout({ ...transfer, stage: "paying", place }, [rollup, index], vault);
+  }
+}
+
+/** Only the chain can say that it is paid. Its place is a node's word, and could be another's. */
+async function followPayout(transfer: Transfer, [rollup, index]: [number, number], vault: Vault) {
+  if (await vault.isClaimed(rollup, index)) {
+    const isOwn = await vault.hasPaid(rollup, index, transfer.token, BigInt(transfer.units));
+    advance(transfer, isOwn ? { stage: "done", place: transfer.place } : { place: [] });
+    if (!isOwn) throw new Error(t("account.withdrawal.another"));
+  } else if (transfer.transaction) {
     const receipt = await vault.chain.receipt(transfer.transaction);
     // A contract's transaction can succeed though the claim in it has failed.
     if (receipt && !(await vault.isClaimed(rollup, index))) advance(transfer, { transaction: "" });

@@ -1,7 +1,8 @@
 // The prices of larger calls, and buying a month.
 
-import type { PriceList } from "@outcry/protocol";
+import { type PriceList, Refused } from "@outcry/protocol";
 import { useState } from "preact/hooks";
+import { explain } from "../app/notices.ts";
 import { feeMax } from "../app/pricing.ts";
 import { tokenOf } from "../app/tokens.ts";
 import { failureText } from "../orders/wording.ts";
@@ -19,7 +20,7 @@ export function Plans({ account }: { account: string }) {
   const buy = async (prices: PriceList, plan: Plan) => {
     setPaying(true);
     setProblem("");
-    await buyMonth(account, prices, plan).catch((error) => setProblem(failureText(error)));
+    await buyMonth(prices, plan).catch((error) => setProblem(problemOf(error)));
     offer.again();
     setPaying(false);
   };
@@ -54,6 +55,11 @@ export function Plans({ account }: { account: string }) {
       )}
     </>
   );
+}
+
+/** The usual words for a code would call an open payment refused. */
+function problemOf(error: unknown): string {
+  return error instanceof Refused && error.isInDoubt ? explain(error) : failureText(error);
 }
 
 interface RowProps {

@@ -1,9 +1,12 @@
 // The subscriptions that calls of more than two people need. Only this page enforces them.
 
 import { encoders, isRefused, type PriceList, queries } from "@outcry/protocol";
+import { trader } from "../account/session.ts";
 import { api } from "../app/connection.ts";
 import { feeMax } from "../app/pricing.ts";
-import { carryOut } from "../orders/sending.ts";
+import { t } from "../app/texts.ts";
+import { tokenOf } from "../app/tokens.ts";
+import { payAs } from "../shop/payer.ts";
 import { FREE_PEOPLE_MAX, PEOPLE_MAX } from "./roster.ts";
 
 export const PLANS = ["premium_chat", "group_video"] as const;
@@ -32,9 +35,8 @@ export async function peopleMaxOf(starter: string, isVideo: boolean): Promise<nu
   return isPaid ? PEOPLE_MAX : FREE_PEOPLE_MAX;
 }
 
-export function buyMonth(account: string, prices: PriceList, plan: Plan): Promise<void> {
-  return carryOut(
-    [encoders.buySubscription(plan, 1, feeMax(prices, Number(prices.table[plan])))],
-    account,
-  );
+export async function buyMonth(prices: PriceList, plan: Plan): Promise<void> {
+  const [payer, fee] = [trader.peek(), feeMax(prices, Number(prices.table[plan]))];
+  if (!payer) throw new Error(t("orders.notConnected"));
+  await payAs(payer, encoders.buySubscription(plan, 1, fee), [tokenOf(Number(prices.token)), fee]);
 }

@@ -83,7 +83,7 @@ function Naming() {
   );
 }
 
-async function rename(wanted: string): Promise<void> {
+export async function rename(wanted: string): Promise<void> {
   const signer = trader.peek();
   if (!signer) return askToConnect();
   try {

@@ -1,9 +1,8 @@
 // The dialog that withdraws everything: its plan, its progress, and what is left.
 
-import { pause } from "@outcry/protocol";
-import { signal, useSignal } from "@preact/signals";
+import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
-import { explainFault, Problem } from "../account/attempt.tsx";
+import { Problem } from "../account/attempt.tsx";
 import { Progress } from "../account/Progress.tsx";
 import { address } from "../account/session.ts";
 import { transfers, underWay } from "../account/transfers.ts";
@@ -18,50 +17,19 @@ import { type Step as Shown, Steps } from "../ui/Steps.tsx";
 import { tamed } from "../ui/Written.tsx";
 import { amountsText, type Draft, type Wait } from "./draft.ts";
 import { makePlan } from "./plan.ts";
+import { awaitWithdrawals, carryOutPlan, reset, running } from "./running.ts";
 import { t } from "./texts.ts";
+import { unfinishedLeaving } from "./unfinished.ts";
 import "./leaving.css";
 
 const NOTES_VAULT_VERSION = 2;
 const CLAIM_GAS = 100_000;
-const POLL_MS = 250;
-const EXECUTION_POLLS_MAX = 120; // then a withdrawal that is not executed counts as left
 
 const Unlocking = lazy(async () => (await import("../notes/PrivatePage.tsx")).Unlocking);
 
-interface Run {
-  plan: Draft;
-  /** For each step that has ended: why it has failed, or nothing. */
-  problems: string[];
-  startedMs: number;
-  hasEnded?: boolean;
-}
-
-/** It goes on if the dialog is closed. */
-const running = signal<Run | null>(null);
-
-async function carryOut(plan: Draft): Promise<void> {
-  const run: Run = { plan, problems: [], startedMs: Date.now() };
-  const kept = new Set<number>();
-  for (const step of plan.steps) {
-    if (address.peek() !== plan.owner.account) return reset();
-    running.value = { ...run };
-    const isKept = step.pays !== undefined && kept.has(step.pays);
-    const problem = isKept ? t("leaving.kept") : await step.run().then(() => "", explainFault);
-    if (problem && step.needs !== undefined) kept.add(step.needs);
-    run.problems.push(problem);
-  }
-  const isExecuting = () => underWay.peek().some(({ stage }) => stage === "executing");
-  for (let polls = 0; polls < EXECUTION_POLLS_MAX && isExecuting(); polls++) await pause(POLL_MS);
-  running.value = { ...run, hasEnded: true };
-}
-
-function reset(): void {
-  running.value = null;
-}
-
 export function Leaving() {
   const run = running.value;
-  useEffect(() => () => running.peek()?.hasEnded && reset(), []);
+  useEffect(() => dismissing(address.peek() ?? ""), []);
   const withdrawals = transfers.value.filter(
     (one) =>
       one.kind === "withdrawal" &&
@@ -70,7 +38,7 @@ export function Leaving() {
   return (
     <div class="stack leaving">
       {run ? <PlanSteps plan={run.plan} problems={run.problems} /> : <Review />}
-      {run?.hasEnded && <Rest />}
+      {run?.hasEnded && <Result />}
       {withdrawals.map((one) => (
         <Progress key={one.id} transfer={one} />
       ))}
@@ -78,14 +46,35 @@ export function Leaving() {
   );
 }
 
+/** Closing the dialog dismisses a withdrawal of everything, unless this tab is carrying it out. */
+function dismissing(account: string) {
+  return () => {
+    const run = running.peek();
+    if (run?.hasEnded) reset();
+    else if (!run) unfinishedLeaving(account).value = null;
+  };
+}
+
 function Review() {
+  const unfinished = unfinishedLeaving(address.value ?? "").peek();
+  const read = () => (unfinished ? awaitWithdrawals().then(makePlan) : makePlan());
   const [plan, isUnlocking] = [
-    useLoaded(makePlan, [address.value, isWalletOpen.value]),
-    useSignal(false),
+    useLoaded(read, [address.value, isWalletOpen.value]),
+    useSignal(unfinished === "private"),
   ];
-  if (isUnlocking.value && !isWalletOpen.value) return <Unlocking />;
+  const resumed = unfinished && <p>{t("leaving.resumed")}</p>;
+  if (isUnlocking.value && !isWalletOpen.value) {
+    return (
+      <>
+        {resumed}
+        <Unlocking />
+      </>
+    );
+  }
+  if (unfinished && plan.value?.steps.length === 0) return <Rest plan={plan.value} />;
   return (
     <>
+      {resumed}
       {isPrivateUnread() && (
         <div class="leaving-private">
           <p class="muted">{t("leaving.private")}</p>
@@ -94,7 +83,11 @@ function Review() {
           </button>
         </div>
       )}
-      <Loaded from={plan}>{(found) => <Plan plan={found} />}</Loaded>
+      <Loaded from={plan}>
+        {(found) => (
+          <Plan plan={found} verb={t(unfinished ? "leaving.resume" : "leaving.confirm")} />
+        )}
+      </Loaded>
     </>
   );
 }
@@ -103,7 +96,7 @@ function isPrivateUnread(): boolean {
   return network.genesis.exchange.vault_version >= NOTES_VAULT_VERSION && !isWalletOpen.value;
 }
 
-function Plan({ plan }: { plan: Draft }) {
+function Plan({ plan, verb }: { plan: Draft; verb: string }) {
   const { steps, waits, paid, claims } = plan;
   if (steps.length === 0) {
     return (
@@ -136,10 +129,10 @@ function Plan({ plan }: { plan: Draft }) {
         type="button"
         class="primary"
         onClick={() =>
-          running.peek() ?? warnIfInterrupted(t("leaving.interrupted"), () => carryOut(plan))
+          running.peek() ?? warnIfInterrupted(t("leaving.interrupted"), () => carryOutPlan(plan))
         }
       >
-        {t("leaving.confirm")}
+        {verb}
       </button>
     </>
   );
@@ -158,30 +151,30 @@ function PlanSteps({ plan, problems }: { plan: Draft; problems?: string[] }) {
   return <Steps label={t("leaving.steps")} steps={steps} />;
 }
 
-function Rest() {
+function Result() {
+  return <Loaded from={useLoaded(makePlan, [])}>{(plan) => <Rest plan={plan} />}</Loaded>;
+}
+
+function Rest({ plan: { steps, waits } }: { plan: Draft }) {
   return (
-    <Loaded from={useLoaded(makePlan, [])}>
-      {({ steps, waits }) => (
-        <>
-          <p role="status">
-            {t(
-              steps.length > 0
-                ? "leaving.unfinished"
-                : waits.length > 0
-                  ? "leaving.later"
-                  : "leaving.done",
-            )}
-          </p>
-          {isPrivateUnread() && <p class="muted">{t("leaving.private")}</p>}
-          <Waits waits={waits} />
-          {steps.length > 0 && (
-            <button type="button" class="primary" onClick={reset}>
-              {t("leaving.again")}
-            </button>
-          )}
-        </>
+    <>
+      <p role="status">
+        {t(
+          steps.length > 0
+            ? "leaving.unfinished"
+            : waits.length > 0
+              ? "leaving.later"
+              : "leaving.done",
+        )}
+      </p>
+      {isPrivateUnread() && <p class="muted">{t("leaving.private")}</p>}
+      <Waits waits={waits} />
+      {steps.length > 0 && (
+        <button type="button" class="primary" onClick={reset}>
+          {t("leaving.again")}
+        </button>
       )}
-    </Loaded>
+    </>
   );
 }
 

@@ -1,4 +1,4 @@
-// Makes the plan from the present state. Nothing is stored, so a reload repeats no step.
+// Makes the plan from the present state. It is not stored, so a reload repeats no step.
 
 import {
   type AccountView,

@@ -180,7 +180,9 @@ class PrivatePlan {
       if (!one.units) continue;
       const title = t("leaving.collateral", { symbol: tokenOf(one.token).symbol, position });
       const order: Order = { kind: "takeOut", token: one.token, size: one.units, position, slot };
-      this.#receive(title, () => this.#spend(order), [one], this.#fee(one.token));
+      const surcharge = BigInt(view.pledges[slot]?.take_out_surcharge ?? 0);
+      const fee = { token: one.token, units: this.#fee(one.token).units + surcharge };
+      this.#receive(title, () => this.#spend(order, surcharge), [one], fee);
     }
   }
 
@@ -255,7 +257,7 @@ class PrivatePlan {
   }
 
   /** An interrupted step is dismissed, because this plan covers it. A payment to others is not. */
-  #spend(order: Order): Promise<void> {
+  #spend(order: Order, surcharge = 0n): Promise<void> {
     const [holdings, own] = [this.#holdings, this.#draft.owner.account];
     return whileSending(async (onStage) => {
       const journal = await readJournal(holdings);
@@ -266,7 +268,7 @@ class PrivatePlan {
       ) {
         await writeJournal(holdings, journal, null);
       }
-      await send(holdings, await quote(holdings, order), onStage);
+      await send(holdings, await quote(holdings, order, surcharge), onStage);
     });
   }
 }

@@ -138,7 +138,7 @@ function Pledges({ terms: { view, lent, pledged } }: { terms: Terms }) {
 }
 
 /** null in a network without loans. */
-async function readTerms(): Promise<Terms | null> {
+export async function readTerms(): Promise<Terms | null> {
   const view = await api.get<LoansView>("/v1/loans").catch((error) => {
     if (isRefused(error, ...NO_LOANS)) return null;
     throw error;

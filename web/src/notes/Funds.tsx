@@ -167,7 +167,7 @@ function SharePrice({ view, bought }: { view: FundView; bought: bigint }) {
   ) : null;
 }
 
-function purchase({ fund, view }: Context, size: bigint) {
+export function purchase({ fund, view }: Context, size: bigint) {
   return {
     kind: "buyShares",
     token: fund.fund,
@@ -176,7 +176,7 @@ function purchase({ fund, view }: Context, size: bigint) {
   } as const;
 }
 
-async function ticket(context: Context, size: bigint, level: Level, wait: Figure[]) {
+export async function ticket(context: Context, size: bigint, level: Level, wait: Figure[]) {
   const [{ wallet }, order] = [context, purchase(context, size)];
   const [base, quote] = order.most;
   const action = encoders.joinQueue(
@@ -200,7 +200,7 @@ async function ticket(context: Context, size: bigint, level: Level, wait: Figure
 }
 
 /** The fee is in the quote token, unless the shares bring too little of that. */
-function redemption(context: Context, size: bigint) {
+export function redemption(context: Context, size: bigint) {
   const { wallet, fund, view } = context;
   if (!size) throw new Error(t("notes.funds.none"));
   const hasQuote =

@@ -51,7 +51,7 @@ export function LoanForm(props: Props) {
   );
 }
 
-function orderOf(own: Wallet, { wish, plan: { after }, terms }: Props): Order {
+export function orderOf(own: Wallet, { wish, plan: { after }, terms }: Props): Order {
   const [{ deed: kind, slot, position }, { view, lent, pledged }] = [wish, terms];
   if (kind === "open") {
     const rich = pledged.find(({ id }) => heldUnits(own, id) > 2n * (own.signed.fees[id] ?? 0n));
@@ -70,5 +70,6 @@ function orderOf(own: Wallet, { wish, plan: { after }, terms }: Props): Order {
   if (kind === "takeOut")
     return { kind, ...target, slot, size: size === ALL ? (position.pledges[slot] ?? 0n) : size };
   const more = (after ?? position).debt - position.debt;
-  return { kind, ...target, dollar: whole(lent), size: kind === "borrow" ? more : -more };
+  const shares = { dollar: whole(lent), index: terms.quote.index };
+  return { kind, ...target, ...shares, size: kind === "borrow" ? more : -more };
 }

@@ -27,6 +27,7 @@ const TONES = {
   sending: "muted",
   unconfirmed: "warning",
   paid: "up",
+  reported: "warning",
   refused: "down",
   expired: "warning",
   unknown: "warning",
@@ -85,11 +86,11 @@ function Sent(props: Props) {
         {t(`send.state.${state}`)}
       </p>
       {value?.refusal && <Problem text={explain(value.refusal)} />}
-      {value?.free !== undefined && (state === "refused" || state === "unknown") && (
+      {value?.free !== undefined && ["reported", "refused", "unknown"].includes(state) && (
         <p>{t("send.proven", { sum: money(value.free, tokenOf(payment.token)) })}</p>
       )}
       {state === "unconfirmed" && <Unconfirmed {...props} />}
-      {state === "paid" && (
+      {(state === "paid" || state === "reported") && (
         <a href={explorerLink("envelope", payment.envelope)} onClick={finish}>
           {t("send.explore")}
         </a>

@@ -45,10 +45,12 @@ export interface Payment extends Terms {
   lastValid: number;
   /** The block time at which its key ends. */
   expiresMs: number;
+  /** The free units of payer and payee before it, by their proofs; earlier releases stored none. */
+  before?: [payer: string, payee: string];
 }
 
 export interface Outcome {
-  state: "unconfirmed" | "paid" | "refused" | "expired" | "unknown";
+  state: "unconfirmed" | "paid" | "reported" | "refused" | "expired" | "unknown";
   refusal?: Refused;
   /** The free units of its token, if a proof shows them. */
   free?: bigint;
@@ -84,7 +86,8 @@ export async function deliver({ wire, envelope }: Payment): Promise<void> {
 
 /**
  * Only the account's proof ends a payment: a node that refuses it could still pass it on, and one
- * that calls it executed or expired could lie. Whether it was refused at its turn has no proof.
+ * that calls it executed or expired could lie. Whether it was refused at its turn has no proof, so
+ * it counts as paid only if the proven balances of both parties show it.
  */
 export async function outcomeOf(account: string, payment: Payment): Promise<Outcome> {
   const proven = await provenAccount(api, network, account).catch(() => null);
@@ -96,9 +99,24 @@ export async function outcomeOf(account: string, payment: Payment): Promise<Outc
     const refusal = view?.height ? refusalIn(view) : undefined;
     if (refusal) return { state: "refused", refusal, free };
     if (!view) return { state: "unknown", free };
-    if (EXECUTED.includes(view.state)) return { state: "paid" };
+    if (EXECUTED.includes(view.state)) {
+      return { state: (await hasMoved(payment, free ?? 0n)) ? "paid" : "reported", free };
+    }
   } else if (key && proven && proven.height > payment.lastValid) return { state: "expired" };
   return { state: hasEnded(payment.expiresMs) ? "unknown" : "unconfirmed", free };
+}
+
+/** Whether the payer, who has `free` units now, lacks the amount, and the payee has gained it. */
+async function hasMoved(payment: Payment, free: bigint): Promise<boolean> {
+  const [units, [payer, payee] = []] = [BigInt(payment.units), payment.before?.map(BigInt)];
+  if (payer === undefined || payee === undefined || free > payer - units) return false;
+  return ((await payeesUnits(payment).catch(() => null)) ?? 0n) >= payee + units;
+}
+
+/** The payee's free units by its proof; null if the node denies that it has an account. */
+async function payeesUnits({ to, token }: Terms): Promise<bigint | null> {
+  const proven = await provenAccount(api, network, to);
+  return proven && (proven.free[token] ?? 0n);
 }
 
 /** What was drawn from the cross margin goes back, unless the payment may still need it. */
@@ -122,11 +140,14 @@ async function drawAndPay(payer: Trader, terms: Terms): Promise<void> {
 async function sign(payer: Trader, terms: Terms): Promise<Payment> {
   const key = await (await payer.rights()).proven();
   if (!key) throw new Error(t("send.noKey"));
+  const payees = await payeesUnits(terms);
+  if (payees === null) throw new Error(t("send.noAccount"));
+  const before: Payment["before"] = [`${key.free[terms.token] ?? 0n}`, `${payees}`];
   const lastValid = key.height + LIFETIME_BLOCKS;
   const action = pay(terms.token, BigInt(terms.units), terms.to);
   const wire = signEnvelope(payer.signer, key.nextNonce, lastValid, [action]);
   const envelope = courier.idOf(wire);
-  return { ...terms, envelope, wire: hex(wire), lastValid, expiresMs: key.expiresMs };
+  return { ...terms, envelope, wire: hex(wire), lastValid, expiresMs: key.expiresMs, before };
 }
 
 function refusalIn({ code, rejections, message, next }: EnvelopeView): Refused | undefined {

@@ -50,29 +50,33 @@ export async function executeAs(
 
 /**
  * As `executeAs`, for an action that would pay again if the user repeated it. A node can execute
- * what it calls refused, so a refusal `isInDoubt` unless proofs show that nothing was paid.
+ * what it calls refused, and hold back what it calls executed. So unless proofs agree with its
+ * word, this throws an error that `isInDoubt`.
  */
 export async function payAs(
   payer: Trader,
   action: Action,
   [{ id }, units]: Cost,
-  onSigned?: (envelope: string) => void,
+  onSigned?: (envelope: string, nonce: number) => void,
 ): Promise<void> {
   const rights = await payer.rights();
   const prove = () => rights.proven().catch(() => null);
   const held = (await prove())?.free[id] ?? 0n;
   let signedNonce: number | undefined;
-  try {
-    await executeAs(payer, [action], (envelope, nonce) => {
-      signedNonce = nonce;
-      onSigned?.(envelope);
-    });
-  } catch (error) {
+  let refusal: Refused | undefined;
+  await executeAs(payer, [action], (envelope, nonce) => {
+    signedNonce = nonce;
+    onSigned?.(envelope, nonce);
+  }).catch((error) => {
     if (signedNonce === undefined || !(error instanceof Refused) || error.isInDoubt) throw error;
-    // A first proof without the cost may be from before the money was drawn from the margin.
-    const after = held >= units ? await prove() : null;
-    if (after?.hasUsed(signedNonce) && (after.free[id] ?? 0n) >= held) throw error;
-    const doubt = new Refused(error.code, error.message, t("send.refusalUnproven"));
-    throw Object.assign(doubt, { isInDoubt: true });
-  }
+    refusal = error;
+  });
+  const after = await prove();
+  const hadTurn = signedNonce !== undefined && after?.hasUsed(signedNonce);
+  // A first proof without the cost may be from before the money was drawn from the margin.
+  const isUnpaid = held >= units && (after?.free[id] ?? 0n) >= held;
+  if (hadTurn && refusal && isUnpaid) throw refusal;
+  if (hadTurn && !refusal && !(isUnpaid && units)) return;
+  const { code = "E446", message = t("send.successUnproven") } = refusal ?? {};
+  throw Object.assign(new Refused(code, message, t("send.refusalUnproven")), { isInDoubt: true });
 }

@@ -21,10 +21,12 @@ import {
 } from "./planning.ts";
 
 const STEPS_MAX = 100; // an order that takes more is refused with E194
+const INDEX_PARTS = 100n; // if the index has grown by more than one of so many, an order ends: E135
 
 /**
  * `size` is units of the `token`, but shares of debt for a loan or a repayment, and 1 for an opening.
- * Shares pay no fees: theirs comes out of the proceeds, in the `feeToken`.
+ * Shares pay no fees: theirs comes out of the proceeds, in the `feeToken`. The `index` is that by
+ * which an amount of money became the `size`.
  */
 export type Order = { token: number; size: bigint } & (
   | { kind: "pay"; payee: PrivateAddress; memo: string }
@@ -33,7 +35,7 @@ export type Order = { token: number; size: bigint } & (
   | { kind: "redeem" | "redeemShares"; feeToken: number }
   | { kind: "open"; watchKey: Uint8Array }
   | { kind: "add" | "takeOut"; position: number; slot: number }
-  | { kind: "borrow" | "repay"; position: number; dollar: bigint }
+  | { kind: "borrow" | "repay"; position: number; dollar: bigint; index?: bigint }
   | { kind: "buyShares"; most: Amount[] }
 );
 
@@ -200,6 +202,7 @@ function positionStep(order: Order & { position: number }, left: bigint, means: 
     isGood,
     loans.pledges.map(({ backs_loans }) => backs_loans === true),
   );
+  if ("index" in order && order.index) checkIndex(order.index, basis.index);
   const size = "dollar" in order ? largestStandard(left, order.dollar) : left;
   const signed = kind === "add" || kind === "borrow" ? size : -size;
   const [slot, debt] = "slot" in order ? [order.slot, 0n] : [null, signed];
@@ -214,6 +217,13 @@ function positionStep(order: Order & { position: number }, left: bigint, means: 
   };
   const part = partFor({ token, units: debt ? -change.lent : signed }, forPosition, means);
   return { size, parts: [{ ...part, position: { before, change } }] };
+}
+
+/** The exchange checks a proof's index. So a node cannot show a low one to enlarge a loan. */
+function checkIndex(shown: bigint, present: bigint): void {
+  if (present <= shown + shown / INDEX_PARTS) return;
+  const message = "the interest index is higher than when this was planned";
+  throw new Refused("E135", message, "look at the position, and begin anew");
 }
 
 function isWorthFee(shares: bigint, { loans, fees }: Means): boolean {

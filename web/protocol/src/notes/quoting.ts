@@ -21,16 +21,28 @@ export interface Quote {
   journal: Journal;
 }
 
-/** Plan an order. Throws E126, E171, E184, E185, E186, E190, E191, E194. */
-export async function quote(holdings: Holdings, wanted: Order): Promise<Quote> {
+/**
+ * Plan an order. A surcharge is a node's word, which the relayer could keep: show the fees before
+ * you send, or give a `surchargeMax`. Throws E126, E135, E171, E184, E185, E186, E190, E191, E194.
+ */
+export async function quote(
+  holdings: Holdings,
+  wanted: Order,
+  surchargeMax?: bigint,
+): Promise<Quote> {
   if (wanted.kind === "pay") memoBytes(wanted.memo);
   const journal = await readJournal(holdings);
   if (journal.pending) {
     throw new Refused("E186", "an earlier transaction is still open", "finish or dismiss it first");
   }
   const [{ scan, signed }, loans] = [await holdings.newest(), await loansFor(holdings, wanted)];
+  const surcharge = surchargeOf(wanted, loans);
+  if (surchargeMax !== undefined && surcharge > surchargeMax) {
+    const message = "the node asks for a higher surcharge than it has shown";
+    throw new Refused("E185", message, "review the fees again, or use another node");
+  }
   const fees = (await feesFor(holdings, feeTokens(wanted), signed.fees)).map(
-    ({ token, units }) => ({ token, units: units + surchargeOf(wanted, loans) }),
+    ({ token, units }) => ({ token, units: units + surcharge }),
   );
   const means = { ...scan, fees, loans };
   const order = wanted.size === ALL ? { ...wanted, size: wholeSize(wanted, means) } : wanted;

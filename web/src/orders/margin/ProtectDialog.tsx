@@ -67,7 +67,7 @@ export function ProtectDialog({ position, onClose }: Props) {
 }
 
 /** Place the new exits, both or none, and only then end the old ones. */
-async function saveExits(position: InMarket<Position>, exits: Exit[]): Promise<void> {
+export async function saveExits(position: InMarket<Position>, exits: Exit[]): Promise<void> {
   const { listed, size, margin } = position;
   const [account, before] = [margin.address, ordersBeside(position)];
   const placing: Operation[] = [];

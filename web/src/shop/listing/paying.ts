@@ -92,10 +92,10 @@ async function submitOnce(payer: Trader, order: Order, note: FileToLease) {
   const pending = pendingPayment(payer.account, listing);
   if (earlier || pending.peek()) throw new Error(t("shop.pay.elsewhere"));
   if (!key) throw new Error(t("shop.pay.failed"));
-  const remember = (envelope: string) => {
-    pending.value = { envelope, after, untilMs: key.expiresMs };
+  const remember = (envelope: string, nonce: number) => {
+    pending.value = { envelope, after, untilMs: key.expiresMs, signed: { key: key.key, nonce } };
   };
-  remember("");
+  remember("", key.nextNonce);
   try {
     await payAs(payer, actionOf(order, note), costOf(order), remember);
   } catch (error) {

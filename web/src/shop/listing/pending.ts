@@ -1,6 +1,7 @@
 // A payment is stored before it is sent. Until its outcome is known, no tab pays for that listing.
 
 import { type PurchaseView, queries, type Units } from "@outcry/protocol";
+import { provenAccount } from "@outcry/protocol/accounts";
 import { address } from "../../account/session.ts";
 import { api, network } from "../../app/connection.ts";
 import { notify } from "../../app/notices.ts";
@@ -17,6 +18,8 @@ interface Pending {
   envelope: string;
   after: number;
   untilMs: number;
+  /** Earlier releases did not store it. */
+  signed?: { key: string; nonce: number };
 }
 
 /** The stored payment. It is read anew each time, since another tab may have changed it. */
@@ -40,19 +43,29 @@ export function showPaid({ buyer, listing, number }: PurchaseView): void {
 /** Whether a payment is under way, which this follows to its end. */
 export function usePendingPayment(listing: Units): boolean {
   const buyer = address.value ?? "";
-  useLoaded(() => follow(buyer, listing), [buyer, listing], { everyMs: LOOK_MS });
+  useLoaded(() => followPayment(buyer, listing), [buyer, listing], { everyMs: LOOK_MS });
   return pendingPayment(buyer, listing).peek() !== null;
 }
 
-async function follow(buyer: string, listing: Units): Promise<void> {
+/** Look once. A purchase that a node lists counts only when the payment has provably had its turn. */
+export async function followPayment(buyer: string, listing: Units): Promise<void> {
   const pending = pendingPayment(buyer, listing).peek();
   if (!pending) return;
   const purchase = await newestPurchase(buyer, listing, pending.after);
+  const isPaid = purchase && (await hadTurn(buyer, pending));
   const stored = pendingPayment(buyer, listing);
   if (stored.peek()?.envelope !== pending.envelope) return;
-  if (purchase) return showPaid(purchase);
+  if (isPaid) return showPaid(purchase);
   if (hasEnded(pending.untilMs)) {
     stored.value = null;
     notify(t("shop.pay.failed"), "error");
   }
+}
+
+async function hadTurn(buyer: string, { signed }: Pending): Promise<boolean> {
+  if (!signed) return true;
+  const proven = await provenAccount(api, network, buyer).catch(() => null);
+  return (
+    proven?.keys.some(({ key, hasUsed }) => key === signed.key && hasUsed(signed.nonce)) ?? false
+  );
 }
