@@ -170,13 +170,16 @@ async def resume(trader: Trader, user: User) -> Any:
     return await swaps(trader, user).resume()
 
 
-def swapping(symbol: str, actions: dict[type, int]) -> Any:
-    """100 dollars at a cost of at most 2%. Steps may be sent with a key that only the user has."""
+def swapping(symbol: str, *kinds: type) -> Any:
+    """100 dollars at a cost of at most 2%. Steps may be sent with a key that only the user has.
+
+    They may also be sent again and again, which changes nothing.
+    """
 
     def intent(user: User) -> Intent:
         seed = digest("outcry/crosschain/trading-key/1", user.world.network, user.wallet.evm.secret)
         spare = {SigningKey(seed).public: Grant(Scope.TRADE, SPARE_KEY_S)}
-        return Intent(actions, {symbol: 100}, loses=2, grants=spare)
+        return Intent(dict.fromkeys(kinds, 10**4), {symbol: 100}, loses=2, grants=spare)
 
     return intent
 
@@ -184,8 +187,8 @@ def swapping(symbol: str, actions: dict[type, int]) -> Any:
 SOLANA = {"opens": with_solana, "weight": 0.05}
 # Whoever has begun a swap has to finish it, if need be through another node.
 SWAP = {"after": resume, "is_resumed": True, **SOLANA}
-DEPOSIT = {"before": fund, "intent": swapping(ON_CHAIN, {TakeLock: 1, StepLock: 4}), **SWAP}
-WITHDRAWAL = {"before": fund, "intent": swapping("USD", {StepLock: 4, TakeLock: 1}), **SWAP}
+DEPOSIT = {"before": fund, "intent": swapping(ON_CHAIN, TakeLock, StepLock), **SWAP}
+WITHDRAWAL = {"before": fund, "intent": swapping("USD", StepLock, TakeLock), **SWAP}
 BEGUN = {**WITHDRAWAL, "before": interrupted("withdraw", "USD")}
 
 TRADERS = [
