@@ -16,6 +16,7 @@ import {
   type WithdrawalWait,
   withdraw as withdrawAction,
 } from "@outcry/protocol";
+import { checkPayout, lastRollup } from "@outcry/protocol/payouts";
 import { isCoin, type Vault } from "@outcry/protocol/vault";
 import { api, network } from "../app/connection.ts";
 import { warnIfInterrupted } from "../app/interruptions.ts";
@@ -126,7 +127,7 @@ export async function withdraw(token: Token, units: bigint, onBegun: (id: string
     waitOf(account, token.id, units),
     claimsOf(account),
     api.get<Status>("/v1/status"),
-    vault.lastRollup().catch(() => 0), // a key signs without the chain
+    lastRollup(vault.chain, network).catch(() => 0), // a key signs without the chain
   ]);
   const expectedMs = delayed(usual, wait);
   const from = 1 + Math.max(onChain, status.rollup, ...claims.map((claim) => claim.rollup));
@@ -283,9 +284,13 @@ export async function followWithdrawal(transfer: Transfer, vault: Vault): Promis
 /** Only the chain can say that it is paid. Its place is a node's word, and could be another's. */
 async function followPayout(transfer: Transfer, [rollup, index]: [number, number], vault: Vault) {
   if (await vault.isClaimed(rollup, index)) {
-    const isOwn = await vault.hasPaid(rollup, index, transfer.token, BigInt(transfer.units));
-    advance(transfer, isOwn ? { stage: "done", place: transfer.place } : { place: [] });
-    if (!isOwn) throw new Error(t("account.withdrawal.another"));
+    const { owner: account, token, units, place } = transfer;
+    const payout = { account, rollup, token, units: BigInt(units) };
+    await checkPayout(api, vault.chain, network, payout).catch((error) => {
+      if (error instanceof Refused) advance(transfer, { place: [] });
+      throw error;
+    });
+    advance(transfer, { stage: "done", place });
   } else if (transfer.transaction) {
     const receipt = await vault.chain.receipt(transfer.transaction);
     // A contract's transaction can succeed though the claim in it has failed.

@@ -51,40 +51,19 @@ export async function* moves(
   wanted: Wanted,
   goOn: (part: number) => void = () => {},
 ): AsyncGenerator<Move> {
-  const read = (first: bigint, last: bigint) =>
-    logsOf(chain, network.vault as Hex, wanted, first, last);
-  for await (const log of newestFirst(chain, network, read, goOn)) {
-    const move = moveIn(log);
-    if (move) yield { ...move, timeMs: 1_000 * Number(await chain.time(log.block)) };
-  }
-}
-
-/** What the vault has paid for the withdrawal at a place in a rollup block; null if nothing. */
-export async function payoutAt(chain: Chain, network: Network, rollup: number, index: number) {
-  const topics = [AbiEvent.getSelector(WITHDRAWN), word(rollup), word(index)];
-  const read = (first: bigint, last: bigint) =>
-    chain.logs(network.vault as Hex, topics, first, last);
-  for await (const log of newestFirst(chain, network, read)) return moveIn(log);
-  return null;
-}
-
-/** The logs that `read` finds, from the chain's head back to the vault's first block. */
-async function* newestFirst(
-  chain: Chain,
-  network: Network,
-  read: (first: bigint, last: bigint) => Promise<Log[]>,
-  goOn: (part: number) => void = () => {},
-): AsyncGenerator<Log> {
   const [begin, head] = [BigInt(network.genesis.vault_block), await chain.blockNumber()];
   let span = SPAN_BLOCKS_FIRST;
   for (let last = head; last >= begin; ) {
     goOn(Number(head - last) / Number(head - begin + 1n));
     const first = last - begin < span ? begin : last - span + 1n;
-    const logs = await read(first, last).catch((error) => {
+    const logs = await logsOf(chain, network.vault as Hex, wanted, first, last).catch((error) => {
       if (first === last || ChainFault.of(error).kind !== "failed") throw error;
     });
     if (!logs) span = (last - first + 1n) / 2n;
-    yield* logs ?? [];
+    for (const log of logs ?? []) {
+      const move = moveIn(log);
+      if (move) yield { ...move, timeMs: 1_000 * Number(await chain.time(log.block)) };
+    }
     if (logs) last = first - 1n;
   }
 }

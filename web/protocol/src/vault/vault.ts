@@ -10,7 +10,6 @@ import { Refused } from "../refused.ts";
 import { allowance, approve } from "./approval.ts";
 import { type Chain, ChainFault, type Log } from "./chain.ts";
 import { ENTRY, TOKEN, VAULT, view } from "./contracts.ts";
-import { payoutAt } from "./moves.ts";
 import { type Permit, signPermit } from "./permit.ts";
 
 const COIN = `0x${"00".repeat(20)}`; // stands for the chain's own coin
@@ -171,20 +170,6 @@ export class Vault {
 
   isClaimed(rollup: number, index: number): Promise<boolean> {
     return view(this.chain, this.#address, VAULT.isClaimed, BigInt(rollup), BigInt(index));
-  }
-
-  /** Whether the claim at this place has paid these units to the owner, and not another's. */
-  async hasPaid(rollup: number, index: number, token: number, units: bigint): Promise<boolean> {
-    const paid = await payoutAt(this.chain, this.#network, rollup, index);
-    if (!paid) throw new ChainFault("nonsense");
-    const isOwn = paid.account === this.#owner.toLowerCase();
-    return isOwn && paid.token === token && paid.units === units;
-  }
-
-  /** The number of the newest rollup block that the vault has. */
-  async lastRollup(): Promise<number> {
-    const [number] = await view(this.chain, this.#address, VAULT.lastRollup);
-    return Number(number);
   }
 
   async #checkOpen(): Promise<void> {
