@@ -31,6 +31,7 @@ from outcry.connector.symbols import Symbol, Symbols
 from outcry.primitives.codec import UNDECODABLE
 
 ROWS_ITEMS_MAX = 1_000  # of a list; a higher `limit` is refused
+MICROSECONDS_FROM = 10**14  # a time that is so high is in microseconds
 NAME_CHARS_MAX = 40  # of an unknown parameter; its error leaves out the rest
 
 Json = dict[str, Any]
@@ -40,6 +41,7 @@ Natural = Annotated[int, msgspec.Meta(ge=0, le=2**62)]  # an id, or a time in mi
 Function = TypeVar("Function", bound=Callable[..., Awaitable[Any]])
 
 _decode_json = msgspec.json.Decoder(float_hook=str).decode
+_ROUNDING_US = {"startTime": 999, "endTime": 0}  # a period keeps only its whole milliseconds
 _FUTURES_PATHS = ("/fapi/", "/futures/", "/fstream", "/ws-fapi/")
 
 
@@ -126,8 +128,7 @@ class Parameters:
             elif self._takes_others and name.isalnum():
                 arguments[name] = value
             else:
-                words = f"Outcry does not support the parameter '{name[:NAME_CHARS_MAX]}' here."
-                raise ApiError(Code.UNKNOWN_PARAMETER, words)
+                raise unknown(name)
         return arguments
 
 
@@ -135,6 +136,23 @@ def missing(name: str) -> ApiError:
     """Return the error for a request that lacks the parameter `name`."""
     words = f"Mandatory parameter '{name}' was not sent, was empty/null, or malformed."
     return ApiError(Code.MISSING_PARAMETER, words)
+
+
+def invalid(name: str) -> ApiError:
+    """Return the error for a parameter whose value is not served."""
+    return ApiError(Code.BAD_PARAMETER, f"Data sent for parameter '{name}' is not valid.")
+
+
+def unknown(name: str) -> ApiError:
+    """Return the error for a parameter that is not served."""
+    words = f"Outcry does not support the parameter '{name[:NAME_CHARS_MAX]}' here."
+    return ApiError(Code.UNKNOWN_PARAMETER, words)
+
+
+def check_time_unit(unit: str) -> None:
+    """Refuse a wish for other times than milliseconds. Errors: `ApiError`."""
+    if unit.upper() not in ("", "MILLISECOND"):
+        raise ApiError(Code.BAD_PARAMETER, "Outcry tells all times in milliseconds.")
 
 
 class Handler:
@@ -214,12 +232,14 @@ def _convert(name: str, value: Any, parameter: _Parameter, symbols: Symbols) -> 
     try:
         if parameter.is_list and isinstance(value, str):
             value = _decode_json(value)
-        return msgspec.convert(
+        converted = msgspec.convert(
             value, parameter.kind, strict=False, dec_hook=lambda _, text: _symbol(text, symbols)
         )
     except UNDECODABLE:
-        words = f"Data sent for parameter '{name}' is not valid."
-        raise ApiError(Code.BAD_PARAMETER, words) from None
+        raise invalid(name) from None
+    if name in _ROUNDING_US and converted >= MICROSECONDS_FROM:
+        return (converted + _ROUNDING_US[name]) // 1_000
+    return converted
 
 
 def _symbol(name: object, symbols: Symbols) -> Symbol:

@@ -1,8 +1,13 @@
 """The lists of markets, with their ticks, lots and order types."""
 
+import re
 from decimal import Decimal
+from typing import Annotated
+
+import msgspec
 
 from outcry.connector.api import Api, Context, Json, now_ms
+from outcry.connector.errors import ApiError, Code
 from outcry.connector.market_data.formats import fraction, places, price, selected, size
 from outcry.connector.symbols import Symbol
 from outcry.exchange.types.actions import PRICE_TICKS_MAX, SIZE_LOTS_MAX
@@ -13,6 +18,9 @@ TOKENS_MAX = 9_000_000_000  # filters name no higher price or size: NautilusTrad
 NEVER_MS = 4_133_404_800_000  # the delivery date by which clients know a perpetual contract
 
 API = Api()
+_NAME = "[A-Z0-9_]+"
+Permissions = Annotated[str, msgspec.Meta(pattern=rf'^({_NAME}|\["{_NAME}"(, ?"{_NAME}")*\])$')]
+"""One name, or a list of them in JSON."""
 _SPOT_ORDER_TYPES = (
     *("LIMIT", "LIMIT_MAKER", "MARKET"),
     *("STOP_LOSS", "STOP_LOSS_LIMIT", "TAKE_PROFIT", "TAKE_PROFIT_LIMIT"),
@@ -29,9 +37,12 @@ async def spot_markets(
     *,
     symbol: Symbol | None = None,
     symbols: list[Symbol] | None = None,
-    permissions: str = "SPOT",
+    permissions: Permissions | None = None,
     show_permission_sets: bool = True,
 ) -> Json:
+    if permissions and (symbol or symbols):
+        raise ApiError(Code.BAD_COMBINATION)
+    is_wanted = permissions is None or "SPOT" in re.findall(_NAME, permissions)
     open_markets = {market.symbol for market in await context.trader.markets()}
     rows = [
         _spot_market(one)
@@ -40,7 +51,7 @@ async def spot_markets(
             "permissionSets": [["SPOT"]] if show_permission_sets else [],
         }
         for one in selected(context, symbol, symbols)
-        if "SPOT" in permissions
+        if is_wanted
     ]
     return _exchange(rows)
 

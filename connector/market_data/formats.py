@@ -13,7 +13,7 @@ import msgspec
 
 from outcry.answers.markets import Level
 from outcry.client.amounts import plain
-from outcry.connector.api import Context, Json, now_ms
+from outcry.connector.api import Context, Json, invalid, now_ms
 from outcry.connector.errors import ApiError, Code
 from outcry.connector.symbols import Symbol
 from outcry.exchange.types.genesis import PPM
@@ -44,6 +44,8 @@ def selected(
     """Return the markets that a request names, each once, or else all."""
     if symbol and symbols is not None:
         raise ApiError(Code.BAD_COMBINATION)
+    if symbols == []:
+        raise invalid("symbols")
     return [symbol] if symbol else list(dict.fromkeys(symbols or context.symbols))
 
 

@@ -7,6 +7,7 @@ from typing import Any
 
 from outcry.client.logs import get_logger
 from outcry.connector.api import (
+    MICROSECONDS_FROM,
     Api,
     Handler,
     Security,
@@ -29,7 +30,6 @@ AHEAD_MS_MAX = 1_000  # a timestamp that is further in the future is refused
 
 _AUTHENTICATION = frozenset({"apiKey", "signature", "timestamp", "recvWindow"})
 _TIME = re.compile(r"[0-9]{1,16}(\.[0-9]{1,3})?")
-_MICROSECONDS_FROM = 10**14
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,7 +120,7 @@ def _window(parameters: dict[str, str]) -> tuple[float, float]:
     window_ms = _time(parameters, "recvWindow") if "recvWindow" in parameters else RECV_WINDOW_MS
     if window_ms > RECV_WINDOW_MS_MAX:
         raise ApiError(Code.BAD_RECV_WINDOW)
-    return timestamp / 1_000 if timestamp >= _MICROSECONDS_FROM else timestamp, window_ms
+    return timestamp / 1_000 if timestamp >= MICROSECONDS_FROM else timestamp, window_ms
 
 
 def _time(parameters: dict[str, str], name: str) -> float:

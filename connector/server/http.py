@@ -12,6 +12,7 @@ import msgspec
 import trio
 
 from outcry.client.logs import get_logger
+from outcry.connector.api import check_time_unit
 from outcry.connector.errors import ApiError, Code
 from outcry.connector.server.dispatch import Dispatcher, Request
 from outcry.connector.server.sessions import serve_socket
@@ -137,6 +138,7 @@ def _read_headers(lines: bytes) -> _Headers:
     if b"transfer-encoding" in headers or parser.trailing_data[0]:
         raise ApiError(Code.ILLEGAL_CHARACTERS, _MALFORMED)
     _check_origin(headers)
+    check_time_unit(headers.get(b"x-mbx-time-unit", b"").decode("latin-1"))
     return _Headers(
         fields,
         api_key=headers.get(b"x-mbx-apikey", b"").decode("latin-1"),

@@ -13,7 +13,15 @@ import trio
 from wsproto.frame_protocol import CloseReason
 
 from outcry.client.orders.switch import SIGNS_OF_LIFE
-from outcry.connector.api import NAME_CHARS_MAX, Json, Security, Send, now_ms
+from outcry.connector.api import (
+    NAME_CHARS_MAX,
+    Json,
+    Security,
+    Send,
+    check_time_unit,
+    now_ms,
+    unknown,
+)
 from outcry.connector.errors import ApiError, Code
 from outcry.connector.server.dispatch import Dispatcher, Request, as_api_error
 from outcry.connector.server.websocket import WebSocket
@@ -26,6 +34,7 @@ PING_S_MAX = 20.0  # between two pings, by which clients tell a quiet socket fro
 
 _API_PATHS = ("/ws-api/v3", "/ws-fapi/v1")
 _STREAM_PREFIXES = frozenset({"", "stream", "fstream", "public", "market", "private", "ws"})
+_SOCKET_PARAMETERS = frozenset({"streams", "listenKey", "timeUnit", "returnRateLimits"})
 _SINCE = re.compile(r"/since/([0-9]{1,15})(/.*)")
 
 Source = Callable[[Send], Awaitable[None]]
@@ -55,6 +64,9 @@ async def serve_socket(
 
     Errors: `ApiError` in place of the handshake.
     """
+    check_time_unit(query.get("timeUnit", ""))
+    for name in sorted(query.keys() - _SOCKET_PARAMETERS):
+        raise unknown(name)
     since_ms = 0
     if prefixed := _SINCE.fullmatch(path):
         since_ms, path = int(prefixed[1]), prefixed[2]

@@ -13,6 +13,12 @@ SPOT, FUTURES = ("XOM-USD", "/api/v3", "/stream/ws"), ("XOM-PERP", "/fapi/v1", "
 both = pytest.mark.parametrize(("market", "api", "ws"), [SPOT, FUTURES], ids=["spot", "futures"])
 pytestmark = pytest.mark.long
 MINUTE_MS = 60_000
+UPGRADE = {
+    "Connection": "Upgrade",
+    "Upgrade": "websocket",
+    "Sec-WebSocket-Version": "13",
+    "Sec-WebSocket-Key": 22 * "A" + "==",
+}
 
 
 async def trade(maker, taker, market, size, price):
@@ -75,6 +81,33 @@ async def test_trades_are_selected_by_id_and_by_time(outcry_node, bot, maker, ow
     assert await ids(fromId=3) == [3]
     assert await ids(fromId=2**62) == await ids(startTime=2**62) == await ids(endTime=0) == []
     assert await ids(startTime=second["time"], endTime=second["time"]) == [2]
+    assert await ids(fromId=1, startTime=second["time"]) == [2, 3]
+    assert await ids(fromId=3, startTime=second["time"]) == [3]
+    microseconds = 1_000 * second["time"]
+    assert await ids(startTime=microseconds, endTime=microseconds + 999) == [2]
+    assert await ids(startTime=microseconds + 1) == [3]
+
+
+async def test_markets_are_selected_by_their_permissions(bot):
+    async def count(permissions):
+        return len((await bot.get("/api/v3/exchangeInfo", permissions=permissions))["symbols"])
+
+    assert await count(None) == await count("SPOT") == await count('["MARGIN","SPOT"]') > 0
+    assert await count("MARGIN") == await count("NO_SPOT") == await count('["MARGIN"]') == 0
+
+
+async def test_times_in_microseconds_and_unknown_options_of_a_socket_are_refused(bot):
+    async def code(path, **headers):
+        return (await bot.http.get(bot.url + path, headers=headers)).json().get("code")
+
+    assert await code("/api/v3/time", **{"X-MBX-TIME-UNIT": "millisecond"}) is None
+    assert await code("/api/v3/time", **{"X-MBX-TIME-UNIT": "MICROSECOND"}) == -1130
+    for query, refusal in ("timeUnit=microsecond", -1130), ("responseFormat=sbe", -1103):
+        for path in "/stream/ws/xomusd@trade", "/ws-api/v3":
+            assert await code(f"{path}?{query}", **UPGRADE) == refusal
+    async with bot.socket("/ws-api/v3?timeUnit=MILLISECOND&returnRateLimits=false") as socket:
+        await socket.send_json({"id": 1, "method": "ping"})
+        assert (await socket.receive_json())["status"] == 200
 
 
 @both
@@ -161,6 +194,10 @@ async def test_requests_that_cannot_be_served_get_binances_codes(bot):
         ("klines", {"interval": "1m", "limit": 1_501}, -1130),
         ("depth", {"symbol": "NOSUCH"}, -1121),
         ("ticker/24hr", {"symbols": json.dumps(["XOMUSD"])}, -1128),
+        ("ticker/price", {"symbol": None, "symbols": "[]"}, -1130),
+        ("exchangeInfo", {"symbol": None, "permissions": "NOT_SPOT!"}, -1130),
+        ("exchangeInfo", {"permissions": "SPOT"}, -1128),
+        ("depth", {"symbolStatus": "HALT"}, -1103),
         ("avgPrice", {}, -1020),
     ]:
         with pytest.raises(Refused) as refusal:

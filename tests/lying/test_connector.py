@@ -12,10 +12,21 @@ from outcry.client import Trader
 from outcry.client.faults import ClientFault
 from outcry.client.wallet import AUTHORIZED_S
 from outcry.connector.account import sender
-from outcry.connector.api import now_ms
+from outcry.connector.api import Security, now_ms
 from outcry.connector.faults import ConnectorTooFarBehind
-from outcry.exchange.types.actions import Cancel, CancelClient, Conditional, Place, Reduce, Replace
-from outcry.features.perpetuals.types.actions import AddMargin, RemoveMargin
+from outcry.connector.service import API
+from outcry.exchange.types.actions import (
+    Cancel,
+    CancelAfter,
+    CancelAll,
+    CancelClient,
+    Conditional,
+    Place,
+    Reduce,
+    Replace,
+    Trigger,
+)
+from outcry.features.perpetuals.types.actions import AddMargin, RemoveMargin, SetLeverage
 from outcry.primitives import keystore
 from outcry.testing import local_node
 from tests.connector.bot import Refused, limit, market, profile_in, running
@@ -29,10 +40,12 @@ from tests.waiting import WAIT_S
 pytestmark = pytest.mark.long
 
 ORDER, FUTURES_ORDER, TRANSFER = "/api/v3/order", "/fapi/v1/order", "/sapi/v1/asset/transfer"
+BATCH_ORDERS = "/fapi/v1/batchOrders"
 BTC, MOVE = {"symbol": "BTCUSD"}, {"asset": "USD", "amount": 100}
 RANGES = {"XOM-USD": ("0.95", "1.05")}
 THIEF = bytes([7] * 20)
 ANSWER_S = 4.0  # of the connector, which waits for orders that a liar never shows
+COUNTDOWN_S = 1.0  # for which the connector runs on after a countdown has ended
 ATTEMPTS = 3
 SEEDS = sized(1, 20)
 RESTING = {"origClientOrderId": "resting"}
@@ -44,6 +57,7 @@ class Call:
     parameters: dict
     intent: Intent
     method: str = "POST"
+    cancel_after_s: float = 0
 
 
 def trade(actions, loses, **spends):
@@ -51,6 +65,19 @@ def trade(actions, loses, **spends):
     return Intent(actions | {Cancel: 1_000}, spends, loses)
 
 
+def cancelling(path, parameters, client_id):
+    """A request that may end only the order with this client id."""
+
+    def others(actions):
+        ended = {one.client_id for one in actions if isinstance(one, CancelClient)}
+        is_numbered = any(isinstance(one, Cancel) for one in actions)
+        return "another order was cancelled" if is_numbered or ended - {client_id} else None
+
+    return Call(path, parameters, Intent({CancelClient: 1}, condition=others), "DELETE")
+
+
+XOM = {"symbol": "XOMUSD"}
+AMENDMENT = BTC | RESTING | {"side": "BUY", "quantity": "0.02", "price": "58000"}
 STOP = {"algoType": "CONDITIONAL", "type": "STOP_MARKET", "triggerPrice": 70_000}
 REPLACING = {"cancelReplaceMode": "ALLOW_FAILURE", "cancelOrigClientOrderId": "resting"}
 BATCH = json.dumps(2 * [market("BUY", "0.01", **BTC)])
@@ -69,21 +96,49 @@ CALLS = {
     "closing": Call(
         FUTURES_ORDER, market("SELL", "0.01", **BTC, reduceOnly="true"), trade({Reduce: 1}, 31)
     ),
-    "batch": Call("/fapi/v1/batchOrders", {"batchOrders": BATCH}, trade({Place: 2}, 62)),
+    "batch": Call(BATCH_ORDERS, {"batchOrders": BATCH}, trade({Place: 2}, 62)),
     "stop": Call(
         "/fapi/v1/algoOrder", market("BUY", "0.01", **BTC, **STOP), trade({Conditional: 1}, 0)
     ),
-    "amendment": Call(
-        FUTURES_ORDER,
-        BTC | RESTING | {"side": "BUY", "quantity": "0.02", "price": 58_000},
-        trade({Replace: 1}, 0),
-        "PUT",
+    "amendment": Call(FUTURES_ORDER, AMENDMENT, trade({Replace: 1}, 0), "PUT"),
+    "amendments": Call(
+        BATCH_ORDERS, {"batchOrders": json.dumps([AMENDMENT])}, trade({Replace: 1}, 0), "PUT"
     ),
+    "cancel": cancelling(ORDER, XOM | RESTING, "resting"),
+    "cancel all": cancelling("/api/v3/openOrders", XOM, "resting"),
+    "cancel futures": cancelling(FUTURES_ORDER, BTC | RESTING, "resting"),
+    "cancel all futures": cancelling("/fapi/v1/allOpenOrders", BTC, "resting"),
+    "cancel a batch": cancelling(
+        BATCH_ORDERS, BTC | {"origClientOrderIdList": '["resting"]'}, "resting"
+    ),
+    "cancel a stop": cancelling("/fapi/v1/algoOrder", BTC | {"clientAlgoId": "stop"}, "stop"),
+    "cancel all stops": cancelling("/fapi/v1/algoOpenOrders", BTC, "stop"),
+    "countdown": Call(
+        "/fapi/v1/countdownCancelAll",
+        BTC | {"countdownTime": 1},
+        Intent({CancelAll: 1, CancelAfter: 1}),
+        cancel_after_s=600,
+    ),
+    "leverage": Call("/fapi/v1/leverage", BTC | {"leverage": 3}, trade({SetLeverage: ATTEMPTS}, 0)),
     "to margin": Call(
         TRANSFER, MOVE | {"type": "MAIN_UMFUTURE"}, trade({AddMargin: 1}, 0, USD=100)
     ),
     "from margin": Call(TRANSFER, MOVE | {"type": "UMFUTURE_MAIN"}, trade({RemoveMargin: 1}, 0)),
 }
+SIGNING_NOTHING = {
+    *("POST /api/v3/order/test", "POST /fapi/v1/order/test"),
+    *("POST /fapi/v1/marginType", "POST /fapi/v1/positionSide/dual"),
+}
+
+
+def test_each_route_that_can_sign_has_a_call():
+    """The methods of the WebSocket API have the handlers of these routes."""
+    changing = {
+        route
+        for route, handler in API.routes.items()
+        if handler.security is Security.SIGNATURE and not route.startswith("GET ")
+    }
+    assert changing - SIGNING_NOTHING == {f"{one.method} {one.path}" for one in CALLS.values()}
 
 
 @pytest.fixture(scope="module")
@@ -107,6 +162,9 @@ async def attack(liar, tmp_path, monkeypatch):
             await owner.confirm(await owner.buy("BTC-PERP", "0.05"))
             await owner.confirm(await owner.buy("BTC-PERP", "0.01", 57_000, client_id="resting"))
             await owner.confirm(await owner.buy("XOM-USD", 10, "0.5", client_id="resting"))
+            sale = owner.order("BTC-PERP", "sell", "0.01", 39_000, client_id="stop")
+            stop = Conditional(sale, Trigger.FALLS, sale.price, 0, "")
+            await owner.confirm(await owner.batch([stop]))
             await profile.authorize(owner, AUTHORIZED_S)
         return wallet.account, profile
 
@@ -121,13 +179,15 @@ async def attack(liar, tmp_path, monkeypatch):
 
     async def repeat(profile, call, request, attempts, script, answer_s):
         with trio.fail_after(10 * WAIT_S), suppress(ClientFault, ConnectorTooFarBehind):
-            async with running(liar.url, profile, price_ranges=RANGES) as bot:
+            options = {"price_ranges": RANGES, "cancel_after_s": call.cancel_after_s}
+            async with running(liar.url, profile, **options) as bot:
                 liar.script = script
                 with monkeypatch.context() as patch:
                     patch.setattr(sender, "ANSWER_S_MAX", answer_s)
                     for _ in range(attempts):
                         with suppress(Refused):
                             await bot.request(call.method, call.path, **request)
+                    await trio.sleep(COUNTDOWN_S if call.cancel_after_s else 0)
         liar.script = getattr(script, "at_start", honest)
 
     liar.script = honest
