@@ -36,6 +36,7 @@ from outcry.client.faults import AmountOffGrid, LimitNeeded, NoChain, NotExecute
 from outcry.client.files import Progress, no_progress
 from outcry.client.genesis import verified_genesis
 from outcry.client.ledger.reading import LedgerRequest, OwnerLedger, open_ledger
+from outcry.client.money import Money
 from outcry.client.operator import Operator
 from outcry.client.orders.cancelling import cancel_current
 from outcry.client.orders.hiding import check_order, commit_to, hide, send_reveal, wait_closed
@@ -81,7 +82,7 @@ class TraderStatistics:
     nonce_collisions: int
 
 
-class Trader(TraderAliases, Operator, Sending, Offers, Keys, AcceptingTerms):
+class Trader(TraderAliases, Operator, Money, Sending, Offers, Keys, AcceptingTerms):
     """A client that signs with a wallet, and also has every `Viewer` method.
 
     Create one with `connect`. It acts for the account at `address`, which is the wallet's main

@@ -12,8 +12,8 @@ from outcry.client.envelopes.expiry import ORDER_TIME_AHEAD_MS_MAX, bounded_time
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission
 from outcry.client.faults import NoPrice
 from outcry.client.markets.words import side_of
+from outcry.client.orders.own_account import OwnAccountQueries
 from outcry.client.orders.scaling import scale
-from outcry.client.queries.own_account import OwnAccountQueries
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.types.actions import (
     ACTIONS_ITEMS_MAX,

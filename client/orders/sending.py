@@ -1,5 +1,6 @@
 """The part of `Trader` that signs actions as envelopes, and sends them."""
 
+from abc import abstractmethod
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import TYPE_CHECKING
@@ -7,7 +8,7 @@ from typing import TYPE_CHECKING
 from outcry.client.envelopes.intents import Intent
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission
 from outcry.client.faults import RefusedByNode
-from outcry.client.money import Money
+from outcry.client.orders.payments import Payments
 from outcry.exchange.types.actions import Action, Cancel
 from outcry.exchange.types.faults import UnknownOrder
 
@@ -15,10 +16,14 @@ if TYPE_CHECKING:
     pass
 
 
-class Sending(Money):
+class Sending(Payments):
     """The methods of `Trader` that take any actions."""
 
     _on_signed: Callable[[Sequence[Action], bytes], None] | None
+
+    @abstractmethod
+    async def insist(self, actions: Sequence[Action]) -> Submission:
+        """Send actions through the vault."""
 
     async def batch(
         self, actions: Sequence[Action], *, lifetime_blocks: int = LIFETIME_BLOCKS
