@@ -9,6 +9,7 @@ from outcry.client.envelopes.intents import Intent
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission
 from outcry.client.faults import RefusedByNode
 from outcry.client.orders.payments import Payments
+from outcry.client.terms.guard import TermsGuard
 from outcry.exchange.types.actions import Action, Cancel
 from outcry.exchange.types.faults import UnknownOrder
 
@@ -19,6 +20,7 @@ if TYPE_CHECKING:
 class Sending(Payments):
     """The methods of `Trader` that take any actions."""
 
+    _terms: TermsGuard
     _on_signed: Callable[[Sequence[Action], bytes], None] | None
 
     @abstractmethod
