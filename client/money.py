@@ -395,7 +395,8 @@ class Money(Withdrawing):
 
         Errors: `MalformedEnvelope`, `PaidToNobody`, `OversizedEnvelope`, `NotMainAccount`.
         """
-        mined = await self.chain.act(await self._for_vault(actions))
+        encoded = await self._for_vault(actions)
+        mined = await self.chain.act(encoded)
         return Submission(mined.envelope, 0, None, len(actions), mined.begun_ms)
 
     async def _insist_noted(
