@@ -102,7 +102,7 @@ def is_possible(
         check_terms(OpenMarket(*terms), genesis, tokens)
     except MarketRefused:
         return False
-    return True
+    return market.tick_units > 0
 
 
 def check_terms(

@@ -159,6 +159,11 @@ def test_two_urls_of_one_node_count_once(connect, liar, alias):
         connect([liar.url, second]).buy(MARKET, 1, 1)
 
 
+def test_a_market_without_a_tick_is_ignored(connect, liar):
+    liar.script = altering_markets(XOM_USD2={"tick_units": 0})
+    assert MARKET not in connect().symbols()
+
+
 def test_a_later_market_cannot_take_a_known_name(connect, liar, opener):
     liar.script = altering_markets(XOM_USD={"symbol": "XOM-USD9"}, XOM_USD2={"symbol": "XOM-USD"})
     assert connect().grid("XOM-USD").market == 0
