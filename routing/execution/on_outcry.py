@@ -17,7 +17,6 @@ from outcry.client.envelopes.intents import Intent, read_envelope
 from outcry.client.envelopes.proofs import ProvenAccount
 from outcry.client.envelopes.submission import EXECUTED, LIFETIME_BLOCKS
 from outcry.client.faults import ClientFault, OutcomeUnknown, RefusedByNode
-from outcry.client.orders.payments import WITNESSES_MIN
 from outcry.client.store import RecordStore
 from outcry.client.transport.http import BUSY
 from outcry.client.views import EnvelopeView, OrderView
@@ -44,7 +43,7 @@ from outcry.routing.venues.outcry import OutcryVenue
 PATIENCE_S = 120.0  # without an outcome; then the swap stays open
 POLL_S_MIN, POLL_S_MAX = 0.01, 1.0
 
-_CONTRADICTED = "one node says that it has failed, but the account has less of the token now"
+_CONTRADICTED = "one node says that it has failed, but the account's balances have changed"
 
 
 class SignedConversion(msgspec.Struct, frozen=True):
@@ -145,18 +144,28 @@ class OutcryExecutor:
                 assert signed is not None, "it was stored"
                 self._records.put(key, replace(signed, wire=intent.wires[sent.id]))
 
-    async def _is_unspent(self, signed: SignedConversion, part: SwapPart) -> bool:
+    async def _is_unspent(
+        self, signed: SignedConversion, part: SwapPart, height: int | None
+    ) -> bool:
         """Whether proofs show that a conversion has sold nothing, and never will.
 
-        Errors: `OutcomeUnknown`, and the part is given up, if the account has less than before.
+        A node says that it had its turn at `height`, if at all. If its nonce is used, and the
+        signed history shows no rejection, only the balances can tell.
+        Errors: `OutcomeUnknown`, and the part is given up, if they have changed as by a trade.
         """
         proofs, address = self._trader._proofs, self._trader.address
+        if height and (await proofs.rejections(signed.id, height)).cover(1):
+            return True
         await proofs.existing(self._trader.genesis.exchange.fee_account)  # no later proof is older
         owner = await proofs.owner_of(address)
-        if owner.height <= signed.last_valid and not owner.has_used(self._signer[2], signed.nonce):
-            return False
+        if not owner.has_used(self._signer[2], signed.nonce):
+            if owner.height <= signed.last_valid:
+                return False
+            if owner.key(self._signer[2]) is not None:  # else its nonces are forgotten
+                return True
         account = owner if owner.address == address else await proofs.existing(address)
-        if signed.held is not None and account.units(signed.held[0]) >= signed.held[1]:
+        has_bought = signed.owned is not None and self._change(account, *signed.owned) > 0
+        if signed.held and self._change(account, *signed.held) >= 0 and not has_bought:
             return True
         self._records.put(_key(part), replace(signed, is_given_up=True))
         raise OutcomeUnknown(signed.id, _CONTRADICTED)
@@ -194,8 +203,7 @@ class OutcryExecutor:
         views = await self._trader._submitter.delivery.views(signed.id)
         if any(view.state in EXECUTED and not view.rejections for view in views):
             return None
-        witnesses = sum(view.state in {*EXECUTED, "rejected"} for view in views)
-        if witnesses < WITNESSES_MIN and not await self._is_unspent(signed, context.part):
+        if not await self._is_unspent(signed, context.part, status and status.height):
             return None
         raise TradeFailed(f"envelope {to_hex(signed.id)} {failure}")
 

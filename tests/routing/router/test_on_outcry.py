@@ -10,7 +10,7 @@ import trio
 
 from outcry.client import Trader, Wallet
 from outcry.client.envelopes.nonces import Nonces
-from outcry.client.faults import NodeUnreachable, RefusedByNode
+from outcry.client.faults import NodeUnreachable, OutcomeUnknown, RefusedByNode
 from outcry.client.store import RecordStore
 from outcry.routing import faults
 from outcry.routing.execution import on_outcry
@@ -26,7 +26,10 @@ from outcry.routing.venues import outcry as venue_module
 from outcry.routing.venues.outcry import OutcryVenue, with_room
 from outcry.routing.venues.uniswap_v2 import ProductPool
 from outcry.testing import local_node
+from tests.client.envelopes.test_payments import showing_outcome
 from tests.client.terms.trusting import accept_any
+from tests.lying.messages import answer
+from tests.lying.proxy import LyingNode
 
 ONE, DOLLAR, LOT, GAS_MAX = 10**18, 10**6, 10**16, 4_000_000
 
@@ -236,6 +239,24 @@ async def test_an_expired_envelope_has_failed(start, node, monkeypatch):
     async with start() as program:
         with pytest.raises(faults.TradeFailed, match="expired"):
             await program.executor.trade(context)
+
+
+@pytest.mark.long
+async def test_a_proof_from_before_a_deposit_does_not_make_a_trade_look_failed(node, tmp_path):
+    wallet = node.wallet(XOM=10)
+    async with Trader.connect(node.url, wallet) as trader:
+        await trader.confirm(await trader.authorize())
+    path, lie = f"/v1/accounts/{wallet.address}/signed-proof", {"rejections": [[0, "E105"]]}
+    with LyingNode(node) as liar:
+        old = [answer(liar.truth(path))]
+        node.deposit(wallet.address, XOM=1)
+        rejecting = showing_outcome(**lie)
+        liar.script = lambda one: old.pop() if old and one.path == path else rejecting(one)
+        async with Trader.connect(liar.url, wallet) as trader:
+            program = Program(trader, tmp_path)
+            with pytest.raises(OutcomeUnknown):
+                await program.executor.trade(program.context())
+    assert not old
 
 
 @pytest.mark.parametrize(("nonce", "reason"), [(5, "taken its nonce"), (6, "rejected")])
