@@ -1,12 +1,13 @@
 """The part of joining and of a key rotation that runs on the node's machine, without a wallet."""
 
 from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING
 
 import trio
 
 from outcry.cli.connect import open_viewer
-from outcry.cli.doctor.checks import ask_running, is_of
+from outcry.cli.doctor.checks import ask_running, is_of, own_url
 from outcry.cli.faults import NextKeysInUse, NodeBehind, NodeDown, ValidatorsUnreachable
 from outcry.cli.operating.init import LIGHT_SCRYPT_N
 from outcry.cli.output import progress, say
@@ -80,22 +81,33 @@ def rotation_request(
 ) -> Request:
     """Create the next keys unless they exist, and make the request to register them.
 
-    Errors: `RefusedByNode` if the operator has no validator; `NextKeysInUse`; as `registration`.
+    Without an `address` it keeps the registered one, as the validator's own node tells it if
+    that runs. Errors: `RefusedByNode` if the operator has no validator; `NextKeysInUse`; as
+    `registration`.
     """
     network = files.genesis.network_id()
 
-    async def look_up() -> "tuple[ValidatorView, int]":
-        async with open_viewer(node, network) as viewer:
+    async def look_up(url: str) -> "tuple[ValidatorView, int]":
+        async with open_viewer(url, network) as viewer:
             known = await viewer.validators.get("0x" + operator.hex())
             return known, (await viewer.status()).time_ms
 
-    known, time_ms = run(look_up)
+    known, time_ms = run(partial(look_up, node))
     following, registered = _next_keys(files, light=light), known.newest_keys
-    keys = registration(
-        files.config, files.genesis, following, operator, address or registered.address
-    )
+    if not address and (own := _own_node(files)):
+        address = run(partial(look_up, own))[0].newest_keys.address
+    elif not address and (address := registered.address):
+        say(f"keeping the address {address}; if that is wrong, repeat this with --address")
+    keys = registration(files.config, files.genesis, following, operator, address)
     replaces = bytes.fromhex(registered.consensus.removeprefix("0x"))
     return Request(network, operator, time_ms, replaces, keys)
+
+
+def _own_node(files: NodeFiles) -> str | None:
+    """The URL of the validator's node, if it runs on this machine and has caught up."""
+    status = ask_running(files.config)
+    is_ready = status is not None and is_of(status, files.config, files.genesis) and status.ready
+    return own_url(files.config) if is_ready else None
 
 
 def _next_keys(files: NodeFiles, *, light: bool) -> NodeKeys:

@@ -143,7 +143,7 @@ def list_token(
     from outcry.features.states.settlement.quorum import add_token
 
     terms, wallet = TermsFile.read(file), open_wallet(options.wallet)
-    genesis, known = _network(options, wallet, evm)
+    genesis, known = _network(options, wallet, evm, token)
     wanted, secret = known.find(token)[0], wallet.evm.secret
     with open_quorum(genesis, chain_endpoints(evm), terms.contract, terms.state, secret) as quorum:
         if not yes:
@@ -203,13 +203,19 @@ def vote(
 
 
 def _network(
-    options: OwnerOptions, payer: "Wallet | None" = None, evm: str = ""
+    options: OwnerOptions, payer: "Wallet | None" = None, evm: str = "", token: str = ""
 ) -> "tuple[NetworkGenesis, KnownTokens]":
-    """The genesis and the tokens. A wallet that pays for them has to have pinned the network."""
+    """The genesis and the tokens. A wallet that pays for them has to have pinned the network, and
+    to confirm the number of a later `token`."""
+    from outcry.client.terms.guard import TermsGuard
 
     async def read(viewer: "Viewer") -> "tuple[NetworkGenesis, KnownTokens]":
         if payer is not None:
-            await (await check_pin(viewer, payer, evm)).require()
+            pin = await check_pin(viewer, payer, evm)
+            await pin.require()
+            if token:
+                number = viewer.known_tokens.find(token)[0]
+                await TermsGuard(viewer, payer, pin).check_deposit(number, chain_endpoints(evm))
         return viewer.genesis, viewer.known_tokens
 
     return as_viewer(options.node, read)
