@@ -185,6 +185,25 @@ def test_a_payment_that_the_exchange_has_rejected_is_not_called_paid(page, liar,
     assert bob.balances() == before
 
 
+@pytest.mark.usefixtures("bob")
+@pytest.mark.parametrize("is_true", [True, False])
+def test_a_payment_is_called_refused_only_if_the_signed_history_shows_it(page, liar, node, is_true):
+    def reject(request):
+        if request.envelopes and is_true:
+            with Trader.connect(node.url, Wallet.from_hex(page.wallet.secret)) as owner:
+                owner.confirm(owner.authorize())
+                owner.confirm(owner.perpetuals.add_margin("USD", 10_000))
+        is_outcome = request.path.startswith("/v1/envelopes/")
+        if is_outcome and (reply := request.forward()).status == 200:
+            return answer(reply.json() | {"rejections": [[0, "E105"]]})
+        return None
+
+    liar.captured.clear()
+    liar.script = lambda request: reject(request) if len(liar.captured) > 1 else None
+    told = "no money has moved" if is_true else "does not prove whether it was"
+    expect(send(page)).to_contain_text(told)
+
+
 def test_withdrawing_everything_goes_on_after_a_reload_at_each_step(page, liar, judge, node):
     grants = AnyKey(Scope.WITHDRAW | Scope.TRADE | Scope.TRANSFER | Scope.CHAT)
     intent = Intent(

@@ -3,14 +3,18 @@
 import { encode, unhex } from "./codec.ts";
 import { digest } from "./hashing.ts";
 import { haveSigned, type ValidatorSet } from "./validators/set.ts";
-import type { SignedProofView } from "./views.ts";
+import type { ProofView, SignedProofView } from "./views.ts";
 
 /** A node waits for the next signed state: they are 5 s apart if all is idle. */
 export const SIGNED_MS_MAX = 12_000;
 
+interface SignedState extends Omit<SignedProofView, "proof"> {
+  proof: Pick<ProofView, "height" | "accounts_root" | "history" | "counters">;
+}
+
 /** Throws unless these validators have signed the accounts' root, the history and the counters. */
 export function checkSigned(
-  { proof, epoch, signatures }: SignedProofView,
+  { proof, epoch, signatures }: SignedState,
   validators: ValidatorSet,
   network: Uint8Array,
 ): void {

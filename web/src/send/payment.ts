@@ -13,6 +13,7 @@ import {
   unhex,
 } from "@outcry/protocol";
 import { provenAccount } from "@outcry/protocol/accounts";
+import { isProvenRejected } from "@outcry/protocol/rejections";
 import { signal } from "@preact/signals";
 import type { Owner } from "../account/owner.ts";
 import { address } from "../account/session.ts";
@@ -86,8 +87,8 @@ export async function deliver({ wire, envelope }: Payment): Promise<void> {
 
 /**
  * Only the account's proof ends a payment: a node that refuses it could still pass it on, and one
- * that calls it executed or expired could lie. Whether it was refused at its turn has no proof, so
- * it counts as paid only if the proven balances of both parties show it.
+ * that calls it executed or expired could lie. It counts as refused only if the signed history
+ * shows that, and as paid only if the proven balances of both parties do.
  */
 export async function outcomeOf(account: string, payment: Payment): Promise<Outcome> {
   const proven = await provenAccount(api, network, account).catch(() => null);
@@ -97,8 +98,10 @@ export async function outcomeOf(account: string, payment: Payment): Promise<Outc
   const free = proven ? (proven.free[payment.token] ?? 0n) : undefined;
   if (key?.hasUsed(nonce)) {
     const refusal = view?.height ? refusalIn(view) : undefined;
-    if (refusal) return { state: "refused", refusal, free };
-    if (!view) return { state: "unknown", free };
+    if (refusal && (await isProvenRejected(api, network, payment.envelope))) {
+      return { state: "refused", refusal, free };
+    }
+    if (refusal || !view) return { state: "unknown", free };
     if (EXECUTED.includes(view.state)) {
       return { state: (await hasMoved(payment, free ?? 0n)) ? "paid" : "reported", free };
     }

@@ -1,8 +1,10 @@
 // The key that can pay others, or stake. It is never stored, and the wallet signs for each use.
 
 import { type Action, newSecret, Refused, SCOPE, type Token, type Trader } from "@outcry/protocol";
+import { isProvenRejected } from "@outcry/protocol/rejections";
 import { type Owner, temporaryTrader } from "../account/owner.ts";
 import { wallet } from "../account/session.ts";
+import { api, network } from "../app/connection.ts";
 import { t } from "../send/texts.ts";
 
 const LAG_MS_MAX = 60_000; // of block time behind this machine's clock
@@ -62,21 +64,22 @@ export async function payAs(
   const rights = await payer.rights();
   const prove = () => rights.proven().catch(() => null);
   const held = (await prove())?.free[id] ?? 0n;
-  let signedNonce: number | undefined;
+  let signed: { envelope: string; nonce: number } | undefined;
   let refusal: Refused | undefined;
   await executeAs(payer, [action], (envelope, nonce) => {
-    signedNonce = nonce;
+    signed = { envelope, nonce };
     onSigned?.(envelope, nonce);
   }).catch((error) => {
-    if (signedNonce === undefined || !(error instanceof Refused) || error.isInDoubt) throw error;
+    if (!signed || !(error instanceof Refused) || error.isInDoubt) throw error;
     refusal = error;
   });
-  const after = await prove();
-  const hadTurn = signedNonce !== undefined && after?.hasUsed(signedNonce);
-  // A first proof without the cost may be from before the money was drawn from the margin.
-  const isUnpaid = held >= units && (after?.free[id] ?? 0n) >= held;
-  if (hadTurn && refusal && isUnpaid) throw refusal;
-  if (hadTurn && !refusal && !(isUnpaid && units)) return;
+  if (signed && refusal && (await isProvenRejected(api, network, signed.envelope))) throw refusal;
+  if (signed && !refusal) {
+    const after = await prove();
+    // A first proof without the cost may be from before the money was drawn from the margin.
+    const isUnpaid = units && held >= units && (after?.free[id] ?? 0n) >= held;
+    if (after?.hasUsed(signed.nonce) && !isUnpaid) return;
+  }
   const { code = "E446", message = t("send.successUnproven") } = refusal ?? {};
   throw Object.assign(new Refused(code, message, t("send.refusalUnproven")), { isInDoubt: true });
 }
