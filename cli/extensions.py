@@ -58,6 +58,7 @@ class Remark(NamedTuple):
     text: str
     figures: dict[str, Any] | None = None
     reserved: dict[int, int] | None = None
+    subject: str = ""  # tells the same money apart if several accounts report it
 
 
 balance_remarks: "Hook[Callable[[Viewer, bytes], Awaitable[list[Remark]]]]" = Hook("remarks")

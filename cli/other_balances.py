@@ -59,7 +59,7 @@ async def outside_balances(viewer: "Viewer", accounts: "Sequence[AccountView]") 
             line = f"{staked} staked for its validator; see: outcry validator status"
             remarks.append(Remark("stakes", line, {"staked": staked}))
         remarks += await remarks_on(viewer, parse_address(account.address))
-    return list({remark.text: remark for remark in remarks}.values())
+    return list({remark.subject or remark.text: remark for remark in remarks}.values())
 
 
 def remark_on_end(viewer: "Viewer") -> Remark:

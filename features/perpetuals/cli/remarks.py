@@ -39,4 +39,5 @@ def _remark(viewer: "Viewer", margin: "MarginView") -> Remark:
     parts = [f"the {which} is worth {row['equity']} {row['token']}"]
     parts += ["has {amount} {token} as collateral".format(**it) for it in row["collateral"]]
     parts += ["backs {side} {size} {market}".format(**it) for it in row["positions"]]
-    return Remark("perpetual futures", f"besides, {', '.join(parts)}: {command}", {"margin": row})
+    line = f"besides, {', '.join(parts)}: {command}"
+    return Remark("perpetual futures", line, {"margin": row}, subject=f"margin {margin.address}")
