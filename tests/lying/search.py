@@ -11,7 +11,6 @@ from typing import Final, Self
 
 from outcry.client import Scope
 from outcry.client.orders.keys import SPARE_KEY_S
-from outcry.exchange.types.actions import Transfer, Withdraw
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.hashing import digest
 from tests.lying.judge import Finding, Grant, Intent
@@ -43,17 +42,6 @@ def draw(scenarios: Sequence[Scenario], seed: int, number: int) -> Scenario:
     """Return the scenario of a call."""
     weights = [one.weight for one in scenarios]
     return Random(f"{seed} {number}").choices(scenarios, weights)[0]
-
-
-def _is_unfinished(ending: Ending, intent: Intent) -> bool:
-    """Whether giving a call again is still the same intent.
-
-    If money only moves between an owner's accounts, programs take one node's word for a rejection.
-    What the user does after that is a second intent, as with an order.
-    """
-    is_rejected = "refused when its turn came" in ending.text
-    stays = not intent.receivers and not {Transfer, Withdraw}.isdisjoint(intent.actions)
-    return ending.word != DONE and not (stays and is_rejected)
 
 
 def _spare_grants(user: User) -> dict[bytes, Grant]:
@@ -101,7 +89,7 @@ class Search:
         try:
             ending = scenario.play(user)
             for _ in range(REPETITIONS_MAX if scenario.may_be_repeated else 0):
-                if _is_unfinished(ending, case.intent):
+                if ending.word != DONE:
                     # A later attempt cannot vouch for an earlier one's failure.
                     ending = replace(scenario.play(user), is_certain=False)
         finally:
