@@ -33,6 +33,7 @@ from outcry.cli.output import (
     say,
     warn,
 )
+from outcry.cli.wallet.payments import is_paying, note_payments
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
@@ -256,7 +257,6 @@ async def open_trader(
     through the vault if `speak_through_vault` was given an endpoint.
     Errors: those of `Trader.connect`; `InvalidKey`.
     """
-    from outcry.cli.wallet.payments import note_payments
     from outcry.client import Trader
 
     if not is_number(account):
@@ -344,6 +344,9 @@ def _print_busy(refused: "RefusedByNode") -> None:
     say(f"{refused.sentence}; trying again ({refused.code})")
 
 
+SAFE_TO_REPEAT = "It is safe to repeat the command"
+
+
 @contextmanager
 def sending_may_end(
     advice: str = "Before you repeat it, check: outcry order list, outcry wallet balance",
@@ -403,7 +406,7 @@ def send(
         async with open_trader(options.node, opened, account=options.account) as trader:
             return await deliver(trader) | (await then(trader) if then else {})
 
-    with sending_may_end():
+    with sending_may_end(SAFE_TO_REPEAT) if is_paying() else sending_may_end():
         result = run(sending)
     if options.as_json:
         print_json(result)

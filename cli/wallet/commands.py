@@ -425,7 +425,16 @@ def revoke(
     ],
 ) -> None:
     """Revoke a trading key or an API key."""
-    _authorize(key, _scope(""), 0, options)
+    from outcry.client import OutcomeUnknown
+
+    try:
+        _authorize(key, _scope(""), 0, options)
+    except OutcomeUnknown as fault:
+        fault.args = (f"no signed state shows this key as revoked ({fault.reason})",)
+        fault.advice = (
+            "compare the key with outcry account show, and repeat this through another node"
+        )
+        raise
     say("orders that the key has placed stay; to end them: outcry order cancel-all --all-accounts")
 
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli.connect import as_trader, money_may_be_left, sending_may_end
+from outcry.cli.connect import SAFE_TO_REPEAT, as_trader, money_may_be_left, sending_may_end
 from outcry.cli.output import LINE_S, confirm, instant, print_json, progress, say
 from outcry.cli.wallet.other_chains import TransferOptions
 from outcry.primitives.amounts import COIN_DECIMALS, format_units
@@ -43,7 +43,7 @@ def withdraw_everything(options: TransferOptions, evm: str, *, receive: bool) ->
         receive_s = RECEIVE_S_MAX if receive else 0
         return plan, await trader.withdraw_all(plan, receive_s=receive_s, on_step=say_step)
 
-    with money_may_be_left(), sending_may_end("It is safe to repeat the command"):
+    with money_may_be_left(), sending_may_end(SAFE_TO_REPEAT):
         plan, report = as_trader(options, work, evm)
     if not options.as_json:
         typer.echo(_joined(_plan_lines(plan) if report is None else _report_lines(report)))

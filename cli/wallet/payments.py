@@ -71,6 +71,11 @@ def payment(command: Command) -> Command:
     return cast("Command", paying)
 
 
+def is_paying() -> bool:
+    """Whether the running command is a `payment`."""
+    return _RUNNING.get() is not None
+
+
 def note_payments(trader: "Trader") -> None:
     """Prepare a trader that has just connected, if the running command is a `payment`."""
     if (running := _RUNNING.get()) is not None:

@@ -43,6 +43,14 @@ def test_neither_a_refused_vote_nor_a_delegation_widens_the_trading_key(owner, o
     assert spare.expires_ms <= owner.status().time_ms + 600_000
 
 
+@pytest.mark.long
+@pytest.mark.usefixtures("owner")
+def test_a_mistyped_key_is_not_called_revoked(outcry):
+    said = outcry("wallet", "revoke", "0x" + Wallet.create().trading.public.hex())
+    assert said.code == 3
+    assert "compare the key" in said.err
+
+
 def test_a_recovered_wallet_has_no_earlier_trading_key():
     imported = Wallet.from_hex("11" * 32)
     first, second = (wallet_of(phrase_of(imported)) for _ in range(2))
