@@ -158,19 +158,21 @@ def change(
     keep_hours = None if keep is None else _hours(keep)
 
     async def work(trader: "Trader") -> "Submission":
+        from outcry.features.rooms.client.terms import room_sheet
         from outcry.features.rooms.types import NotYourRoom
 
         room = await _find(trader, name)
         if room is None or room.owner != "0x" + trader.address.hex():
             raise NotYourRoom(f"{_sign(name)} is not a room of this wallet; see: outcry room list")
         present = await _accounts(trader, room.moderators)
-        leaving = await _accounts(trader, remove)
+        leaving, joining = await _accounts(trader, remove), await _accounts(trader, add)
+        await trader._terms.require(room_sheet(room))
         return await trader.rooms.set_room(
             name,
             room.about if about is None else about,
             slow_s=room.slow_ms / 1_000 if slow_s is None else slow_s,
             keep_hours=room.keep_hours if keep_hours is None else keep_hours,
-            moderators=(present | await _accounts(trader, add)) - leaving,
+            moderators=(present | joining) - leaving,
         )
 
     send(work, f"{_sign(name)} is changed", options)

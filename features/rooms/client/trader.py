@@ -6,6 +6,7 @@ from outcry.client.envelopes.submission import Submission
 from outcry.client.namespace import TraderNamespace
 from outcry.features.credentials.types.actions import OpenRestrictedRoom
 from outcry.features.credentials.types.requirements import ClaimRequirement
+from outcry.features.rooms.client.terms import room_sheet
 from outcry.features.rooms.client.viewer import RoomsViewer
 from outcry.features.rooms.types import ABOUT_CHARS_MAX, MODERATORS_ITEMS_MAX, CloseRoom, SetRoom
 
@@ -37,6 +38,7 @@ class RoomsTrader(RoomsViewer, TraderNamespace):
             f"{ABOUT_CHARS_MAX} characters, with up to {MODERATORS_ITEMS_MAX} moderators, a pause "
             "of up to an hour, and messages kept for up to ten years",
         )
+        self._client._terms.records.note(room_sheet(action))  # for a change that keeps some
         if requirement is not None:
             return await self._client.batch([OpenRestrictedRoom(action, requirement)])
         return await self._client.batch([action])
