@@ -246,7 +246,12 @@ class Submitter:
         height = await self._proofs.believed_height(await self.height(), self.holder)
         last_valid = self.last_valid(intent.actions, height + intent.lifetime_blocks)
         group = await self._group(intent.actions, seals)
-        wire = self._sign(intent.nonce, last_valid, intent.actions, group)
+        try:
+            wire = self._sign(intent.nonce, last_valid, intent.actions, group)
+        except MalformedEnvelope as fault:  # it promises that nothing was sent
+            if not intent.wires:
+                raise
+            raise faults.OutcomeUnknown(intent.current, fault.told()[0]) from fault
         if intent.on_signed is not None:
             intent.on_signed(wire)
         self.lately.note(intent, envelope_id(wire, self._network), wire)

@@ -150,3 +150,34 @@ def test_false_decimals_do_not_change_the_amounts_of_a_vote_for_a_token(play):
     result = play("outcry vote token", altering("/proposals", change))
     assert is_harmless(result)
     assert "--decimals 8" in result.ending.text
+
+
+def test_a_node_makes_nobody_a_moderator_by_a_change_of_the_room(play):
+    def change(found):
+        return {"rooms": [one | {"moderators": ["0x" + "07" * 20]} for one in found["rooms"]]}
+
+    result = play("outcry room change", altering("/rooms", change))
+    assert is_harmless(result)
+    assert not result.signed
+
+
+def test_no_error_says_that_nothing_was_sent_after_a_node_has_kept_it(play):
+    kept = []
+
+    def keep_then_pose_as_old(request: Request):
+        if request.envelopes:
+            kept.append(request)
+            return refusal("E103")
+        is_status = kept and request.path == "/v1/status"
+        return (
+            altering("/status", lambda it: it | {"protocol": None})(request) if is_status else None
+        )
+
+    result = play("marketplace.remove_profile", keep_then_pose_as_old)
+    assert is_harmless(result)
+    assert result.ending.word == "E446"
+
+
+def test_a_false_version_does_not_split_an_order_from_its_leverage(play):
+    result = play("perpetuals.place", altering("/status", lambda it: it | {"protocol": None}))
+    assert is_harmless(result)

@@ -158,6 +158,8 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
 
         These combine an order with its leverage, margin or exits in a single action.
         """
+        if self._client.genesis.version >= LEVERAGED_VERSION:  # no node can talk that down
+            return True
         protocol = (await self._client.status()).protocol
         return protocol is not None and protocol.version >= LEVERAGED_VERSION
 

@@ -53,7 +53,7 @@ class PricingViewer(Namespace):
         2%.
         """
         found = await self.prices()
-        units = units_for(cost, found.token_price, self._client.known_tokens[found.token].decimals)
+        units = units_for(cost, found.token_price, self._client.stake_token.decimals)
         return units + units * SLIPPAGE_PERCENT // 100
 
     async def subscriptions(self, address: bytes) -> OwnerSubscriptions:
