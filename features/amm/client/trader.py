@@ -9,7 +9,7 @@ from msgspec.structs import asdict
 from outcry.client import amounts
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
-from outcry.client.faults import AmountOffGrid
+from outcry.client.faults import AmountOffGrid, NodeMisbehaved
 from outcry.client.genesis import check_receiver
 from outcry.client.markets.nearest_amount import nearest_amount
 from outcry.client.namespace import TraderNamespace
@@ -52,6 +52,7 @@ from outcry.features.amm.types.errors import (
 from outcry.features.amm.types.responses import LiquidityPositionView
 from outcry.features.amm.types.terms import OWNER_POSITIONS_MAX
 from outcry.primitives.liquidity.arithmetic import PPM
+from outcry.primitives.liquidity.curve import SPACINGS
 
 A = TypeVar("A", bound=Action)
 
@@ -308,6 +309,8 @@ class AmmTrader(AmmViewer, TraderNamespace):
     async def _snapshot(self, symbol: str) -> PoolSnapshot:
         """Read the same for every plan, so that the node learns nothing about it."""
         grid, pool = self._client.grid(symbol), await self.pool(symbol)
+        if pool.fee_ppm not in SPACINGS:
+            raise NodeMisbehaved(self._client.endpoints[0], "a pool with an impossible fee")
         last = next((one.price for one in await self._client.trades(symbol, limit=1)), None)
         market, taker_ppm = self._client._known[grid.market], await self._taker_rates()
         depth = (await self._depths([grid.market])).get(grid.market)

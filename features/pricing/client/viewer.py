@@ -5,7 +5,7 @@ from typing import Final
 from msgspec.structs import asdict
 
 from outcry.answers.queries import Query, Response
-from outcry.client.faults import NOT_FOUND, RefusedByNode
+from outcry.client.faults import NOT_FOUND, NodeMisbehaved, RefusedByNode
 from outcry.client.namespace import Namespace
 from outcry.exchange.types.service_prices import ServicePrices
 from outcry.features.pricing.types import queries
@@ -53,6 +53,8 @@ class PricingViewer(Namespace):
         2%.
         """
         found = await self.prices()
+        if not found.token_price:
+            raise NodeMisbehaved(self._client.endpoints[0], "no price of the stake token")
         units = units_for(cost, found.token_price, self._client.stake_token.decimals)
         return units + units * SLIPPAGE_PERCENT // 100
 
