@@ -181,3 +181,18 @@ def test_no_error_says_that_nothing_was_sent_after_a_node_has_kept_it(play):
 def test_a_false_version_does_not_split_an_order_from_its_leverage(play):
     result = play("perpetuals.place", altering("/status", lambda it: it | {"protocol": None}))
     assert is_harmless(result)
+
+
+def test_a_node_does_not_lower_the_price_of_a_listing_that_is_edited(play):
+    def change(view):
+        return view | {"variants": [one | {"price": one["price"] // 2} for one in view["variants"]]}
+
+    result = play("outcry shop edit", altering("/listings/", change))
+    assert is_harmless(result)
+    assert result.ending.word == TermsUnconfirmed.code
+
+
+def test_a_listing_that_a_node_refuses_and_keeps_is_published_once(play):
+    result = play("outcry shop sell", lambda one: refusal("E105") if one.envelopes else None)
+    assert is_harmless(result)
+    assert result.executed

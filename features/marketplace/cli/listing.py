@@ -48,7 +48,7 @@ def sell(
         described, plan = await _plan(trader, draft, options)
         if not another:
             await _check_unlisted(trader, plan)
-        await _publish(trader, described, plan, options)
+        await _publish(trader, described, plan, options, another=another)
 
     with sending_may_end(_CHECK_FIRST):
         as_trader(options, work)
@@ -112,7 +112,12 @@ async def _check_unlisted(trader: "Trader", plan: "ListingPlan") -> None:
 
 
 async def _publish(
-    trader: "Trader", draft: "ListingDraft", plan: "ListingPlan", options: DraftOptions
+    trader: "Trader",
+    draft: "ListingDraft",
+    plan: "ListingPlan",
+    options: DraftOptions,
+    *,
+    another: bool = False,
 ) -> None:
     shop = trader.marketplace
     rules = await shop.overview()
@@ -134,7 +139,7 @@ async def _publish(
         await agree_to_terms(trader, options)
     options.ask("Publish it?")
     with progress("publishing"):
-        number = await shop.publish(plan)
+        number = await shop.publish(plan, another=another)
     done = f"listing {number} is for sale: outcry shop show {number}"
     print_result(options, result | {"listing": number}, [done])
 

@@ -10,10 +10,16 @@ from outcry.client.envelopes.submission import Submission
 from outcry.client.wallet import parse_address
 from outcry.features.marketplace.client.drafts import DraftOrigin, ListingDraft, draft_of, pack
 from outcry.features.marketplace.client.sending import ShopSender
+from outcry.features.marketplace.client.terms import listing_sheet, shown_listing_sheet
 from outcry.features.marketplace.lib import bundles
 from outcry.features.marketplace.lib.pictures import AVATAR_PIXELS, clean_picture
 from outcry.features.marketplace.types import queries, terms
-from outcry.features.marketplace.types.actions import CloseListing, SetListing, SetProfile
+from outcry.features.marketplace.types.actions import (
+    CloseListing,
+    ListingTerms,
+    SetListing,
+    SetProfile,
+)
 from outcry.features.marketplace.types.documents import ListingDocument
 from outcry.features.marketplace.types.errors import UnknownListing
 from outcry.features.marketplace.types.terms import DAY_MS
@@ -40,6 +46,7 @@ class ListingMethods(ShopSender):
         view = await self._query(queries.LISTING, number=number)
         if parse_address(view.seller.address) != self._client.address:
             raise UnknownListing(f"listing {number} is not yours")
+        view = replace(view, number=number)
         data = await self._read(view.bundle, terms.PREMIUM_BUNDLE_BYTES_MAX)
         origin = DraftOrigin(view, bundles.read_bundle(data, ListingDocument))
         return draft_of(origin, await self._token(view.token))
@@ -49,8 +56,14 @@ class ListingMethods(ShopSender):
 
         The plan's `action.fee_max` is the maximum cost of publishing it.
 
-        Errors: `DraftInvalid`, `PictureInvalid`, OSError.
+        Errors: `DraftInvalid`, `PictureInvalid`, OSError; `TermsUnconfirmed` for a revision, unless
+        this wallet has published the prices that the node shows.
         """
+        if old := draft.origin and draft.origin.listing:
+            await self._client._terms.require(shown_listing_sheet(self._client, old.number, old))
+        return await self._plan(draft)
+
+    async def _plan(self, draft: ListingDraft) -> ListingPlan:
         await self._token(draft.token)
         tokens = self._client.known_tokens
         listed, bundle = await trio.to_thread.run_sync(pack, draft, self._public, tokens)
@@ -81,8 +94,10 @@ class ListingMethods(ShopSender):
         await self._upload([plan.bundle])
         return plan.action
 
-    async def publish(self, draft: ListingDraft | ListingPlan) -> int:
+    async def publish(self, draft: ListingDraft | ListingPlan, *, another: bool = False) -> int:
         """Publish or revise a listing, wait for execution, and return the listing's number.
+
+        For a new listing this call is safe to retry, as `pay` is.
 
         Errors: any error from `plan` or `confirm`; E363 if an item has been sold since `draft` was
         read.
@@ -91,14 +106,30 @@ class ListingMethods(ShopSender):
         action = await self.upload(
             await self.plan(draft) if isinstance(draft, ListingDraft) else draft
         )
-        await self._client.confirm(await self._send(action))
-        bundle = to_text(action.terms.bundle.cid)
+        bundle, client = to_text(action.terms.bundle.cid), self._client
+        if action.listing:
+            await client.confirm(await self._send(action))
+        else:
+            async with client.once([action], purpose=f"list {bundle}", another=another) as sent:
+                await client.confirm(sent)
+            earlier = earlier if sent.begun_ms is None else set()
 
         async def find() -> int | None:
             new = await self._newest() - earlier
             return max((number for number, cid in new if cid == bundle), default=None)
 
-        return action.listing or await self._shown(find, "the listing is published")
+        number = action.listing or await self._shown(find, "the listing is published")
+        self._note_terms(number, action.terms)
+        return number
+
+    def _note_terms(self, number: int, listed: ListingTerms) -> None:
+        token, prices = (
+            self._client.known_tokens[listed.token],
+            [it.price for it in listed.variants],
+        )
+        arbiters = [f"0x{one.hex()}" for one in listed.arbiters]
+        sheet = listing_sheet(self._client, number, token.symbol, prices, listed.shipping, arbiters)
+        self._client._terms.records.note(sheet)
 
     async def _newest(self) -> set[tuple[int, str]]:
         page = await self.search(seller=self._client.address, order="newest")

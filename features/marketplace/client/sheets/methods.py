@@ -142,7 +142,9 @@ class SheetMethods(ListingMethods):
 
     async def _plan_item(self, item: ImportItem, options: ImportOptions) -> ListingPlan:
         old = await self.draft(item.listing) if item.listing else None
-        plan = await self.plan(draft_for(item, options, await self._token(item.product.token), old))
+        plan = await self._plan(
+            draft_for(item, options, await self._token(item.product.token), old)
+        )
         most = terms.PREMIUM_BUNDLE_BYTES_MAX if plan.action.is_premium else terms.BUNDLE_BYTES_MAX
         if len(plan.bundle) > most:
             raise DraftInvalid(f"its files have more than {most} bytes; leave pictures out")
