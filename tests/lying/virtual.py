@@ -12,6 +12,7 @@ import time
 from collections.abc import Awaitable, Callable, Collection
 from contextlib import ExitStack
 from itertools import count
+from types import SimpleNamespace
 from typing import Any, Final, Self
 from unittest.mock import patch
 
@@ -70,9 +71,10 @@ class VirtualTime:
         self._chain = stack.enter_context(httpx.HTTPTransport(verify=False))
         stack.enter_context(patch.object(httpx.AsyncHTTPTransport, "handle_async_request", handle))
         stack.enter_context(patch.object(trio, "run", self.run))
+        # So expiries are bounded as on a real network.
+        stack.enter_context(patch.object(expiry, "DEVELOPMENT_CHAINS", ()))
+        stack.enter_context(patch.object(expiry, "time", SimpleNamespace(time_ns=self._time_ns)))
         if not self._node.evm:  # a chain has a clock of its own
-            # So expiries are bounded as on a real network.
-            stack.enter_context(patch.object(expiry, "DEVELOPMENT_CHAINS", ()))
             stack.enter_context(patch.object(time, "time_ns", self._time_ns))
             stack.enter_context(patch.object(time, "time", lambda: self._time_ns() / 1e9))
         return self
