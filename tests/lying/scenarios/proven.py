@@ -10,6 +10,8 @@ from time import sleep
 from typing import Any
 from unittest.mock import patch
 
+import trio
+
 from outcry.client import Trader
 from outcry.client.pinning import records
 from outcry.devnet.outside.chain import DevChain
@@ -35,7 +37,8 @@ from tests.lying.world import PASSPHRASE, User, World, world_around
 
 MARKET, DOLLAR, XOM = "XOM-USD", 10**6, 10**8
 CALLS_MAX = 40  # then the slots that wait for their proofs would stop the market
-INBOX_WAIT_S = 0.1  # of real time, in which the node reads the contract
+# The node reads the contract in real time, so it gets more of that the longer a program has waited.
+INBOX_WAIT_S_MIN, INBOX_WAIT_S_MAX, INBOX_WAIT_SHARE = 0.1, 3.0, 0.01
 
 
 class ProvenWorld(World):
@@ -64,7 +67,7 @@ class ProvenWorld(World):
             }
 
     def meanwhile(self) -> None:
-        sleep(INBOX_WAIT_S)
+        sleep(min(max(INBOX_WAIT_SHARE * trio.current_time(), INBOX_WAIT_S_MIN), INBOX_WAIT_S_MAX))
 
 
 @cache
