@@ -203,7 +203,7 @@ class OutcryExecutor:
         views = await self._trader._submitter.delivery.views(signed.id)
         if any(view.state in EXECUTED and not view.rejections for view in views):
             return None
-        if not await self._is_unspent(signed, context.part, status and status.height):
+        if not await self._is_unspent(signed, context.part, status.height if status else None):
             return None
         raise TradeFailed(f"envelope {to_hex(signed.id)} {failure}")
 

@@ -12,7 +12,7 @@ from outcry.features.marketplace.types import queries
 
 if TYPE_CHECKING:
     from outcry.client.viewer import Viewer
-    from outcry.features.marketplace.types.responses import ListingView, PurchaseView
+    from outcry.features.marketplace.types.responses import PurchaseView, ShopListingView
 
 
 def purchase_sheet(viewer: "Viewer", number: int, view: "PurchaseView") -> TermSheet:
@@ -40,7 +40,7 @@ def listing_sheet(
     return TermSheet(f"listing:{number}", figures, can_change=True)
 
 
-def shown_listing_sheet(viewer: "Viewer", number: int, view: "ListingView") -> TermSheet:
+def shown_listing_sheet(viewer: "Viewer", number: int, view: "ShopListingView") -> TermSheet:
     """`listing_sheet` as a node tells it."""
     prices, arbiters = [one.price for one in view.variants], [one.address for one in view.arbiters]
     return listing_sheet(viewer, number, view.token, prices, view.shipping, arbiters)
