@@ -3,8 +3,10 @@
 from outcry.consensus.sequencer import BATCH_ITEMS_MAX
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX
 from outcry.node.agreement.driver import QUICK_FLUSH_MS_MAX, UNEXECUTED_BLOCKS_MAX
+from outcry.node.api.routes.blocks import EVENTS_BYTES_MAX
 from outcry.node.execution.executor import CHECKPOINT_HEIGHTS
 from outcry.node.execution.ledger import UNRECORDED_BLOCKS_MAX
+from outcry.node.execution.recent_blocks import RECENT_BLOCKS_MAX, RECENT_BYTES_MAX
 from outcry.node.ipc.batches import UNRECORDED_ITEMS_MAX
 from outcry.node.ipc.parent import SILENT_S_MAX
 from outcry.node.orders.batches import UNOPENED_BATCHES_MAX
@@ -18,4 +20,6 @@ FIGURES = [
     f"while a flush takes at most {QUICK_FLUSH_MS_MAX:g} ms",
     f"at most {UNRECORDED_BLOCKS_MAX} blocks ahead of the index",
     f"answers no ping for {SILENT_S_MAX} s",
+    f"the last {RECENT_BLOCKS_MAX:,} blocks (at most {RECENT_BYTES_MAX >> 20} MB",
+    f"the next signed root have at most {EVENTS_BYTES_MAX >> 20} MB",
 ]

@@ -12,6 +12,7 @@ FIGURES = [
     f"for up to {HEIGHT_AHEAD_BLOCKS_MAX + LIFETIME_BLOCKS:,} blocks",
     f"up to {PRICED_BLOCKS_MAX:,} blocks old",
     f"{ROOM_PPM // 10**4}% of a market order, or {STOP_ROOM_PPM // 10**4}% of a spot stop",
+    f"up to {ROOM_PPM // 10**4}% of each trade",
     f"{SHARE_PPM // 10**4}%, or about ${_FLOOR:,} if that is more",
     f"up to {SHARE_PPM_MAX // 10**4}% or ${FLOOR_FACTOR * _FLOOR:,} after a proposal",
 ]

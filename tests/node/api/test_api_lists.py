@@ -68,6 +68,7 @@ from outcry.node.api.routes.envelopes import ENVELOPES_ITEMS_MAX
 from outcry.node.api.routes.markets import BOOK_LEVELS_MAX
 from outcry.node.api.routes.worth import POINTS_MAX
 from outcry.node.config import ANNOUNCED_ITEMS_MAX
+from outcry.node.execution.recent_blocks import RECENT_BLOCKS_MAX
 from outcry.node.files.uploads import FILES_PER_ACCOUNT_MAX
 from outcry.node.validators.participation import PROOFS_KEPT_ITEMS_MAX
 from outcry.p2p.peers import PEERS_MAX
@@ -103,6 +104,7 @@ CURSORS = {
     "since_ms": "SealedMessages.messages",
 }
 BOUNDS = [
+    (RECENT_BLOCKS_MAX, "SignedEventsView.blocks"),
     (MARKETS_EVER_ITEMS_MAX, "[GeckoPair] [GeckoTicker] [GeckoContract] [UdfMatch]"),
     (MARKETS_EVER_ITEMS_MAX, "DailyStatistics.volumes"),
     (FIRST_FUND_ID, "DailyStatistics.fees"),
@@ -138,6 +140,7 @@ BOUNDS = [
     (
         VALIDATORS_ITEMS_MAX,
         """Status.passed_over Status.accused SignedProofView.signatures OracleMarketView.reports
+        SignedEventsView.signatures
         ListingView.in_force NextSetView.members MotionView.operators LeaseView.keepers
         Status.unreachable""",
     ),

@@ -27,6 +27,7 @@ FIGURES = [
     f"only {checks.NEW_TRADERS_SHARE:.0%} of the bond",
     f"{solver.REQUESTS_PER_S} answers a second",
     f"over {quoting.BOOK_GAP_PERCENT_MAX}% apart",
+    f"up to {quoting.ROOM_PPM // 10**4}% of each swap",
     f"1/{LOCKS_PER_BOND} of the least bond, for up to {SHARE_KEPT_MS // 86_400_000} days",
     f"binds {1 / PENALTY_PARTS:.0%} of its value",
     f"still open {LATE_MS // 60_000} minutes",

@@ -25,6 +25,7 @@ ELSEWHERE |= {route.path for route in marketdata.ROUTES}  # `test_public_routes`
 ELSEWHERE |= {STAKING.path, STAKES.path, STAKE.path}  # `test_api_stakes` asks them
 ELSEWHERE |= {route.path for route in feeds.ROUTES + outcomes.ROUTES}  # see `test_outcome_routes`
 ELSEWHERE.add("/v1/downloads")  # sends a file: tests/features/pricing asks it
+ELSEWHERE.add("/v1/blocks/{height}/signed-events")  # `test_signed_events` asks it
 READ = [route for route in ROUTES if route.method == "GET" and route.path not in ELSEWHERE]
 
 

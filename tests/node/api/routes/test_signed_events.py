@@ -7,6 +7,7 @@ from outcry.client.synchronous import Trader
 from outcry.node.api.routes import blocks
 from outcry.node.execution import recent_blocks
 from outcry.testing import local_node
+from tests.node.api.api_promise import breaches
 
 
 @pytest.fixture(scope="module")
@@ -30,6 +31,9 @@ def test_the_blocks_reach_from_the_height_to_a_signed_state(node):
     assert len(view["blocks"]) == view["height"] - done.height + 1
     assert done.id[2:] in view["blocks"][0]
     assert view["signatures"]
+    document = httpx.get(f"{node.url}/v1/openapi.json", trust_env=False).json()
+    schemas = document["components"]["schemas"]
+    assert list(breaches(schemas["SignedEventsView"], view, schemas)) == []
 
 
 @pytest.mark.parametrize("limit", ["RECENT_BLOCKS_MAX", "RECENT_BYTES_MAX"])
