@@ -121,12 +121,14 @@ class Network:
         if "/perpetuals" in path or "/margin" in path:
             market = PERPETUAL
         file = self.file if "/files/" in path else to_text(index.block(1).block)
+        is_recent = path.endswith("/signed-events")  # it has only a window of the newest blocks
+        first = index.transaction(self.first_envelope)
         return {
             **dict.fromkeys(["address", "account", "accounts"], self.traders[0].wallet.address),
             **dict.fromkeys(["symbol", "market", "ticker_id"], market),
             "cid": cid(LISTING) if "/shop/" in path else file,
             "feed": 1 if path.endswith("{feed}") else self.feed,
-            "height": index.transaction(self.first_envelope).height,
+            "height": self.node.exchange.height if is_recent else first.height,
             "id": f"0x{self.first_envelope.hex()}",
             "index": 0,
             "lock": f"0x{self.lock.hex()}",
