@@ -35,7 +35,6 @@ from outcry.exchange.types.faults import UnknownAccount, UnknownRecipient
 from outcry.primitives import codec
 
 SETTLING_S_MAX: Final = 5.0  # an uncovered payment waits so long for the envelope before it
-WITNESSES_MIN: Final = 2  # nodes that have to show a rejection for which there is no proof
 
 _SAFE_TO_REPEAT: Final = "it is safe to repeat this payment: it is made at most once"
 _NOT_REPEATED: Final = (
