@@ -100,6 +100,7 @@ class Exchange(Queries):
         vault: bytes = bytes(20),
         new_buffer: NewBuffer = bytearray,
         contracts: Sequence[bytes] = (),
+        version: int = NEWEST,
     ) -> None:
         check_genesis(genesis)
         self.genesis = genesis
@@ -114,7 +115,7 @@ class Exchange(Queries):
         self._tree = MerkleTree()
         self._money = Conservation(context)
         self._history = digest(_HISTORY, network, later_fields.encode(genesis))
-        self.upgrade_to(1)
+        self.upgrade_to(version)
         self.root = self._seal()
 
     def upgrade_to(self, version: int) -> None:

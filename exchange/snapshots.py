@@ -109,7 +109,7 @@ def restored(
 
     Errors: `SnapshotUnreadable` for anything else.
     """
-    exchange = Exchange(genesis, network, validators, vault, new_buffer, contracts)
+    exchange = Exchange(genesis, network, validators, vault, new_buffer, contracts, version=1)
     exchange.context.attachments = attachments or {}
     try:
         time, accounts = TIME.unpack(kept), ACCOUNTS.unpack(kept)

@@ -2,6 +2,8 @@
 
 from typing import Final, NamedTuple
 
+PROTOCOL_VERSION: Final = 9  # the rules of this release
+
 ADAPTIVE_VERSION: Final = 6  # from it on, blocks follow the demand, and may wait until they are due
 BALLOTS_VERSION: Final = 9  # from it on, all validators elect the voters, and are paid by stake
 HELD_FILES_VERSION: Final = 7  # from it on, features hold files, and challenges weigh their sizes

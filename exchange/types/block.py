@@ -16,6 +16,7 @@ from outcry.exchange.types.reports import ValidatorReport
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX, entry_accumulator
 from outcry.primitives.prices import Price
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 
 ENTRIES_PER_OBSERVATION_ITEMS_MAX = 64  # more: reported with the next link
 OPERATOR_BYTES_MAX = 20  # a place names its operator, or nobody
@@ -186,7 +187,7 @@ class BlockInput:
     transactions: tuple[Admitted | Refused, ...]
     observations: tuple[tuple[int, Observation], ...] = ()
     epoch: EpochInput | None = None
-    version: int = 1
+    version: int = PROTOCOL_VERSION
     prices: tuple[Reported, ...] = ()
     proofs: Mapping[bytes, bool] = field(default_factory=dict, compare=False)
     pauses: tuple[Pause, ...] = ()

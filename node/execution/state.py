@@ -59,6 +59,7 @@ class State:
                 genesis.vault,
                 new_buffer,
                 _contracts(genesis),
+                FIRST_VERSION,
             ),
             Participation.of(genesis, committee),
             first_upgrades(genesis, committee),

@@ -1,7 +1,6 @@
 """A small exchange with real keys, real signatures and real bytes on the wire."""
 
 from collections.abc import Iterable
-from dataclasses import replace
 from typing import Any
 
 from outcry.exchange import (
@@ -46,6 +45,7 @@ def make_genesis(**changes: Any) -> ExchangeGenesis:
         "fee_account": FEES,
         "powers": [1, 1, 1, 1],
         "rollup_interval_ms": 1_000,
+        "vault_version": 3,
     }
     return ExchangeGenesis(**(given | changes))
 
@@ -163,11 +163,8 @@ def observed(entries: list[Entry]) -> Observation:
 class World:
     """An exchange, its inbox, and two traders who own 1,000,000 units of each token.
 
-    `balances` are what somebody knows who reads nothing but rollup blocks. Blocks are executed by
-    `version` of the protocol.
+    `balances` are what somebody knows who reads nothing but rollup blocks.
     """
-
-    version = 1
 
     def __init__(self, *, funded: bool = True, **changes: Any) -> None:
         self.exchange = self.make_exchange(**changes)
@@ -208,7 +205,6 @@ class World:
         return self.carry_out(block)
 
     def carry_out(self, block: BlockInput) -> BlockResult:
-        block = replace(block, version=self.version)
         is_due = block.height % SNAPSHOT_BLOCKS == 0
         is_between = not self.exchange.engine.touched  # else a test did something outside of blocks
         twin = restored(self.exchange) if is_due and is_between else None

@@ -146,7 +146,9 @@ class FullNode:
 
     def _exchange(self) -> Exchange:
         network = self._genesis.network
-        return Exchange(network.exchange, network.network_id(), network.validators, network.vault)
+        return Exchange(
+            network.exchange, network.network_id(), network.validators, network.vault, version=1
+        )
 
     def _replay(self, process: FullProcess) -> None:
         """Execute what storage holds; the history begins anew from it."""
