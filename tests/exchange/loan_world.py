@@ -167,13 +167,12 @@ class Person:
 class LoanWorld(PerpetualWorld):
     """The validators in `awake` do their duties; `carrier` brings all proofs of people."""
 
-    def __init__(self, *, version=5, proves=False, day_units=10**15, **changes):
-        self.version = version
+    def __init__(self, *, proves=False, day_units=10**15, **changes):
         self.proves, self.people, self._verdicts = proves, [], {}
         self.validators = [Validator(number) for number in range(VALIDATORS)]
         self.awake = list(self.validators)
         operators = [OperatorGenesis(one.address, 10_000) for one in self.validators]
-        usual = {"tokens": TOKENS, "markets": MARKETS, "funding_ms": NEVER_MS, "vault_version": 2}
+        usual = {"tokens": TOKENS, "markets": MARKETS, "funding_ms": NEVER_MS}
         usual |= {"powers": [1] * VALIDATORS, "staking": make_staking(operators=operators)}
         usual["pool"] = PoolTerms(development_keys(), [FEE] * SHARES, [day_units] * SHARES)
         super().__init__(**usual | changes)

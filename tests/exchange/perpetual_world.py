@@ -46,10 +46,7 @@ def _prices(said):
 class PerpetualWorld(World):
     """`prices` are what validators report with each `tick`, by market; the markets are open."""
 
-    version = 3
-
-    def __init__(self, insurance=0, *, opened=True, version=None, **changes):
-        self.version = version or self.version
+    def __init__(self, insurance=0, *, opened=True, **changes):
         usual = {"tokens": TOKENS, "markets": MARKETS, "funding_ms": NEVER_MS}
         super().__init__(funded=False, **usual | changes)
         self.prices = dict(FIRST)

@@ -64,11 +64,9 @@ TERMS = PoolTerms(KEYS, [FEE, 2 * FEE], [DAY_UNITS, DAY_UNITS])
 class PoolWorld(World):
     """Alice shields, Bob carries. Proofs other than `RIGHT` and `WRONG` are checked in earnest."""
 
-    version = 4
-
     def __init__(self, **changes):
         self._dice = Random(1)
-        super().__init__(**{"tokens": TOKENS, "vault_version": 2, "pool": TERMS} | changes)
+        super().__init__(**{"tokens": TOKENS, "pool": TERMS} | changes)
 
     @property
     def notes(self):
