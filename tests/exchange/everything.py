@@ -70,6 +70,7 @@ from outcry.features.rooms.types import CloseRoom, SetRoom
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
 from outcry.features.staking.types.events import Rewarded, Slashed
 from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.election.scores import SCORE_ONE
 from outcry.primitives.ipfs.cid import RAW, cid_of
 from tests.exchange.money.fee_world import DAY_MS
 from tests.exchange.staking.staking_world import VALIDATORS, StakingWorld, unproved
@@ -177,7 +178,9 @@ class Everything(StakingWorld):
             slashes={first: self.dice.choice([1, 50_000, 10**6])},
             jailed=(second,),
             released=(third,),
-            weights={item.address: self.dice.randrange(9) for item in self.traders},
+            qualities={
+                item.address: SCORE_ONE * self.dice.randrange(9) // 8 for item in self.traders
+            },
             transactions=asked,
         )
 

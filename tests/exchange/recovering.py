@@ -28,7 +28,7 @@ class Recovering(World):
         except Exception:  # noqa: BLE001  # guard: whatever was planted
             self.recoveries += 1
             self.exchange = restored(self.exchange, before)
-        pauses = rehearse(self.exchange, replace(block, version=self.version))
+        pauses = rehearse(self.exchange, block)
         return super().carry_out(replace(block, pauses=pauses))
 
     @property

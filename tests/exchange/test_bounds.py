@@ -25,7 +25,7 @@ def steps(world: World, *actions) -> int:
 
     exchange = world.exchange
     item = world.bob.envelope(*actions)
-    block = BlockInput(exchange.height + 1, exchange.time_ms + 10, (item,), version=world.version)
+    block = BlockInput(exchange.height + 1, exchange.time_ms + 10, (item,))
     before = sys.gettrace()
     gc.disable()  # hypothesis listens to collections, in Python
     sys.settrace(trace)

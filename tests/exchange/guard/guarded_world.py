@@ -20,7 +20,7 @@ class GuardedWorld(ElectedWorld):
 
     def genesis(self, **staking):
         tokens = [Token("BASE", 6, 1), Token("QUOTE", 6, 1)]
-        return replace(super().genesis(**staking), tokens=tokens, vault_version=3)
+        return replace(super().genesis(**staking), tokens=tokens)
 
     def apply(self, block):
         result = super().apply(block)

@@ -40,8 +40,7 @@ def test_the_founders_tree_stays_while_no_stake_changes(world):
 
 
 def test_without_staking_the_validators_keys_vote_by_power():
-    exchange = Exchange(make_genesis(vault_version=3), NETWORK, VALIDATORS)
-    exchange.upgrade_to(9)
+    exchange = Exchange(make_genesis(), NETWORK, VALIDATORS)
     stakers = [Staker(one.evm, one.evm, one.power) for one in VALIDATORS]
     assert stakers_of(exchange, ValidatorTree(stakers).root) == stakers
     assert exchange.rollups.cut().terms == b""

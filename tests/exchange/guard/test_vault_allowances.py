@@ -46,7 +46,7 @@ def withdraw(world, units):
 
 def test_a_floor_is_no_guess_on_a_real_chain_and_generous_on_others():
     tokens = [Token("USD", 6, 10_000), Token("BTC", 8), Token("TINY", 9, 10**15)]
-    genesis = make_genesis(tokens=tokens, vault_version=3)
+    genesis = make_genesis(tokens=tokens)
     assert first_allowances(replace(genesis, chain_id=1)) == {0: 10**10, 1: 0, 2: AMOUNT_MAX}
     assert first_allowances(genesis) == {0: 10**16, 1: 10**18, 2: AMOUNT_MAX}
 

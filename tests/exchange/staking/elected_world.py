@@ -19,7 +19,6 @@ from outcry.primitives import codec
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.election.scores import SCORE_ONE
 from outcry.primitives.evm.balances import Balances
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from tests.exchange.staking.staking_world import OPERATORS as FOUNDERS
 from tests.exchange.staking.staking_world import VALIDATORS, VAULT, make_staking, unproved
 from tests.exchange.world import (
@@ -71,9 +70,7 @@ class ElectedWorld:
         seen = seen or observed(self.chain.entries[exchange.inbox.next_index :])
         reports = tuple((place, seen) for place in range(len(self.voters)))
         at = exchange.height + 1, exchange.time_ms + ms
-        result = self.apply(
-            BlockInput(*at, transactions, reports, version=BALLOTS_VERSION, **fields)
-        )
+        result = self.apply(BlockInput(*at, transactions, reports, **fields))
         for event in result.events:
             if type(event) is Rewarded:
                 self.earned[event.operator, event.token] += event.units

@@ -9,11 +9,13 @@ from outcry import exchange
 from outcry.exchange.envelope import Scope
 from outcry.exchange.money.system_accounts import reserve_address
 from outcry.exchange.types.actions import Action
+from outcry.exchange.types.block import ScoredEpochInput, VoterInput
 from outcry.exchange.types.genesis import FeeRules, OperatorGenesis, StakingGenesis
 from outcry.exchange.types.network import NodeRecord, ValidatorGenesis
 from outcry.exchange.types.registration import RegistrationView, ValidatorKeys, prove_keys
 from outcry.primitives.bls import AnchorKey
 from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.election.scores import SCORE_ONE
 from outcry.primitives.hashing import digest
 from outcry.primitives.ipfs.peer_id import peer_id_of
 from tests.exchange.world import BASE, FEES, NETWORK, QUOTE, Trader, World, make_genesis
@@ -23,6 +25,7 @@ STAKE_MIN = 1_000
 FUNDS = 1_000_000
 NO_RULES = FeeRules()
 VAULT = b"v" * 20
+EPOCH_MS = 3_600_000
 YEAR_MS = 365 * 24 * 3_600_000
 OPERATORS = tuple(Trader(number).address for number in range(101, 105))
 
@@ -158,33 +161,41 @@ class StakingWorld(World):
         slashes: dict[bytes, int] | None = None,
         jailed: tuple[bytes, ...] = (),
         released: tuple[bytes, ...] = (),
-        weights: dict[bytes, int] | None = None,
+        qualities: dict[bytes, int] | None = None,
         holders: list[bytes] | None = None,
         powers: list[int] | None = None,
         after_ms: int = 10,
         transactions: tuple[exchange.Admitted, ...] = (),
     ) -> exchange.BlockResult:
-        """The first block of the next epoch."""
+        """The first block of the next epoch. Only voters that have `qualities` are paid."""
         if holders is None:
             holders = [trader.address for trader in self.operators]
         blamed = sorted({*(slashes or {}), *jailed})
+        voters = [
+            VoterInput(item, 1, (qualities or {}).get(item, 0), SCORE_ONE)
+            for item in self.exchange.inbox.holders
+            if item
+        ]
         self.epoch += 1
         block = exchange.BlockInput(
             self.exchange.height + 1,
             self.exchange.time_ms + after_ms,
             transactions,
             (),
-            exchange.EpochInput(
+            ScoredEpochInput(
                 self.epoch,
                 [
                     exchange.VerdictInput(item, (slashes or {}).get(item, 0), item in jailed)
                     for item in blamed
                 ],
                 list(released),
-                [exchange.WeightInput(item, weight) for item, weight in (weights or {}).items()],
+                [],
                 holders,
                 powers or [int(bool(holder)) for holder in holders],
                 b"b" * 32,
+                voters,
+                list(jailed),
+                EPOCH_MS,
             ),
         )
         return self.carry_out(block)

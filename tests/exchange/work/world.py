@@ -1,4 +1,4 @@
-"""An exchange under version 8 that holds so much money that 100 USD refill one unit a second."""
+"""An exchange that holds so much money that 100 USD refill one unit a second."""
 
 from dataclasses import replace
 
@@ -20,8 +20,6 @@ _SEAL = seal(b"", bytes(32), GROUP)
 
 class WorkWorld(World):
     """A lot is a hundredth of a token, so 10,000 ticks are one dollar. `whale` has no limits."""
-
-    version = 8
 
     def __init__(self, rules=CONTINUOUS):
         tokens = [Token("BASE", 6, CENT), Token("QUOTE", 6, CENT)]
