@@ -1,15 +1,24 @@
-"""A small genesis with real keys, for tests that need no processes."""
+"""The genesis of a test's network, which begins with the rules of this release."""
 
 import msgspec
 
 from outcry.devnet.markets import STANDARD
 from outcry.exchange.types.genesis import ExchangeGenesis, Market, Token
 from outcry.exchange.types.network import NetworkGenesis, TokenContract
+from outcry.node.genesis.founders import first_terms
 from outcry.node.keys import create_keys
+from outcry.primitives.evm.guard import GUARDED_VERSION
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
+from outcry.settlement import GuardPlan
+
+
+def live_genesis(*fields, **named):
+    """A `NetworkGenesis` of this release. One that names no version is of the first release."""
+    return NetworkGenesis(*fields, **({"version": PROTOCOL_VERSION} | named))
 
 
 def make_genesis(count=4, keys=None, **changes):
-    """A genesis of `count` validators; `changes` replace whole fields."""
+    """A genesis of `count` validators with real keys; `changes` replace whole fields."""
     keys = keys or [create_keys() for _ in range(count)]
     fields = {
         "name": "test",
@@ -21,6 +30,7 @@ def make_genesis(count=4, keys=None, **changes):
             b"\x0f" * 20,
             [1] * len(keys),
             1_000,
+            vault_version=GUARDED_VERSION,
         ),
         "validators": [key.public(f"v{i}", 1) for i, key in enumerate(keys)],
         "vault": b"\x01" * 20,
@@ -28,7 +38,7 @@ def make_genesis(count=4, keys=None, **changes):
         "contracts": [TokenContract(b"\x02" * 20, 1), TokenContract(b"\x03" * 20, 1)],
         "epoch_ms": 60_000,
     }
-    return NetworkGenesis(**(fields | changes))
+    return live_genesis(**(fields | changes))
 
 
 def make_market_genesis():
@@ -36,3 +46,19 @@ def make_market_genesis():
     genesis = make_genesis()
     exchange = msgspec.structs.replace(genesis.exchange, markets=[STANDARD])
     return msgspec.structs.replace(genesis, exchange=exchange)
+
+
+def of_first_release(genesis):
+    """The same network as the first release stored it, for tests of formats; no node runs it."""
+    exchange = msgspec.structs.replace(genesis.exchange, vault_version=1)
+    return msgspec.structs.replace(genesis, exchange=exchange, version=1)
+
+
+def deploy_vault(deployer, exchange, validators, tokens, **times):
+    """Deploy the vault that this genesis of an exchange names, for its founders."""
+    guard = None
+    if exchange.has_guard:
+        terms = first_terms(exchange, validators)
+        guard = GuardPlan(terms.validators, dict(terms.allowances))
+    signers = [(item.anchor, item.power) for item in validators]
+    return deployer.deploy(signers, tokens, version=exchange.vault_version, guard=guard, **times)

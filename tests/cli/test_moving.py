@@ -26,7 +26,6 @@ pytestmark = [pytest.mark.cluster, pytest.mark.long]
 OPERATOR = Wallet.from_hex("0c" * 32)
 RULES = {
     "epoch_ms": EPOCH_MS_MIN,
-    "version": 4,
     "staking": structs.replace(STAKING, operators=[OperatorGenesis(OPERATOR.account, 2 * 10**6)]),
 }
 
@@ -42,7 +41,7 @@ def networks(tmp_path_factory):
     chain, first, second = (tmp_path_factory.mktemp(name) for name in ("chain", "old", "new"))
     with local_chain(chain) as evm, running_validator(first, evm, vault=1, **RULES) as old:
         tokens = old.bank.deployment.tokens
-        with running_validator(second, evm, tokens=tokens, vault_version=2, **RULES) as new:
+        with running_validator(second, evm, tokens=tokens, **RULES) as new:
             yield Networks(old, new)
 
 

@@ -1,4 +1,4 @@
-"""From version 6 on the wallet signs withdrawals: one for each call that is no repetition."""
+"""The wallet signs withdrawals: one for each call that is no repetition."""
 
 import json
 from contextlib import suppress
@@ -25,7 +25,7 @@ WITHDRAW = ("withdraw", "USD", "20")
 
 @pytest.fixture(scope="module")
 def network(tmp_path_factory):
-    with local_network(tmp_path_factory.mktemp("network"), version=6) as running:
+    with local_network(tmp_path_factory.mktemp("network")) as running:
         yield running
 
 

@@ -40,29 +40,30 @@ from tests.client.single_node import (
     Bank,
     _network,  # noqa: F401
 )
+from tests.genesis import deploy_vault, live_genesis
 
 GRACE_S = 0.1
 NODE_SEED = b"\x07" * 32
+VALIDATOR = ValidatorGenesis(
+    name="alice",
+    consensus=SigningKey(NODE_SEED).public,
+    peer_id="peer",
+    sealing=bytes(32),
+    anchor=AnchorKey(NODE_SEED).public,
+    anchor_proof=bytes(96),
+    evm=EvmKey(NODE_SEED).address,
+    power=100,
+)
 
 
 def make_genesis(deployment: Deployment | None = None) -> NetworkGenesis:
-    """A network of one validator, whose signing key is made of `NODE_SEED`."""
-    validator = ValidatorGenesis(
-        name="alice",
-        consensus=SigningKey(NODE_SEED).public,
-        peer_id="peer",
-        sealing=bytes(32),
-        anchor=bytes(48),
-        anchor_proof=bytes(96),
-        evm=EvmKey(NODE_SEED).address,
-        power=100,
-    )
+    """A network of one validator, whose keys are made of `NODE_SEED`."""
     contracts = [TokenContract(bytes(19) + bytes([i]), 10) for i in (1, 2)]
     vault, block = bytes(19) + b"\x09", 0
     if deployment is not None:
         vault, block = deployment.vault_bytes, deployment.block
         contracts = [TokenContract(item.address_bytes, item.scale) for item in deployment.tokens]
-    return NetworkGenesis("test", 1_000, EXCHANGE, [validator], vault, block, contracts, 60_000)
+    return live_genesis("test", 1_000, EXCHANGE, [VALIDATOR], vault, block, contracts, 60_000)
 
 
 @pytest.fixture
@@ -81,7 +82,7 @@ def bank(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Bank]:
     """A chain with a vault, whose only validator has the key `NODE_SEED`."""
     with local_chain(tmp_path_factory.mktemp("evm")) as url:
         with Deployer(url, dev_key(0)) as deployer:
-            deployment = deployer.deploy([(AnchorKey(NODE_SEED).public, 1)], PLANS)
+            deployment = deploy_vault(deployer, EXCHANGE, [VALIDATOR], PLANS)
         yield Bank(url, deployment, make_genesis(deployment))
 
 

@@ -35,10 +35,12 @@ from outcry.features.perpetuals.service.oracle.steering import FILE_NAME, read_s
 from outcry.node.config import load_config
 from outcry.node.genesis.document import save_genesis
 from outcry.node.keys import create_keys, save_keys
+from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.primitives.runtime.durable import replace_file
 from outcry.settlement import Deployer, Deployment, TokenDeployment, TokenPlan, dev_key
 from outcry.settlement.evm import local_chain
 from outcry.testing import LocalNode
+from tests.genesis import deploy_vault, live_genesis
 
 ROOT = Path(__file__).parents[2]
 CHAIN_ID = 31_337
@@ -60,6 +62,7 @@ EXCHANGE = ExchangeGenesis(
     fee_account=bytes(19) + b"\x01",
     powers=[100],
     rollup_interval_ms=500,
+    vault_version=GUARDED_VERSION,
 )
 STAKING = StakingGenesis(
     token=1,
@@ -126,20 +129,20 @@ class SingleNode:
 
 @contextmanager
 def local_network(
-    folder: Path, epoch_ms: int = HOUR_MS, version: int = 1, *, realtime: bool = True
+    folder: Path, epoch_ms: int = HOUR_MS, *, realtime: bool = True
 ) -> Iterator[SingleNode]:
     """A chain with a vault and its validator in this process; its clock runs if `realtime`."""
     with local_chain(folder / "evm") as evm:
-        config, bank = _found(folder, evm, epoch_ms, version)
+        config, bank = _found(folder, evm, epoch_ms)
         with LocalNode(config, "secret", realtime=realtime) as node:
-            node.advance(0)  # the genesis' version comes with the first block
+            node.advance(0)  # the first block opens the perpetual markets
             yield SingleNode(node.url, config, bank, node)
 
 
 @pytest.fixture(scope="module", name="network")
 def _network(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SingleNode]:
-    """A `local_network` for the tests of one file, with the first perpetual markets."""
-    with local_network(tmp_path_factory.mktemp("network"), version=3) as network:
+    """A `local_network` for the tests of one file."""
+    with local_network(tmp_path_factory.mktemp("network")) as network:
         yield network
 
 
@@ -150,16 +153,15 @@ def running_network(
     configured: str = "",
     adjust: Callable[[str], str] = str,
     prepare: Callable[[Path], None] | None = None,
-    version: int = 1,
 ) -> Iterator[SingleNode]:
     """A chain with a vault in this process, and its validator in another one.
 
     `configured` adds to the node's TOML, `adjust` changes all of it, and `prepare` gets the file
-    before the node starts. The network begins with this `version` of the protocol.
+    before the node starts.
     """
     with (
         local_chain(folder / "evm") as evm,
-        running_validator(folder, evm, epoch_ms, configured, adjust, prepare, version) as network,
+        running_validator(folder, evm, epoch_ms, configured, adjust, prepare) as network,
     ):
         yield network
 
@@ -172,11 +174,10 @@ def running_validator(
     configured: str = "",
     adjust: Callable[[str], str] = str,
     prepare: Callable[[Path], None] | None = None,
-    version: int = 1,
     **options: object,
 ) -> Iterator[SingleNode]:
     """A `running_network` on the chain at `evm`; `options` are those of `_found`."""
-    config, bank = _found(folder, evm, epoch_ms, version, **options)
+    config, bank = _found(folder, evm, epoch_ms, **options)
     config.write_text(adjust(config.read_text() + configured))
     if prepare is not None:
         prepare(config)
@@ -188,30 +189,30 @@ def _found(
     folder: Path,
     evm: str,
     epoch_ms: int,
-    version: int,
     *,
     tokens: Sequence[TokenPlan | TokenDeployment] = PLANS,
-    vault: int = 2,
+    vault: int = GUARDED_VERSION,
     age_ms: int = 0,
     **rules: object,
 ) -> tuple[Path, Bank]:
     """A validator's files, and a vault for these tokens, with other `rules` than `EXCHANGE`."""
     keys = create_keys()
     validator = keys.public("alice", 100)
+    rules = {"staking": STAKING, "vault_version": vault} | rules
+    exchange = msgspec.structs.replace(EXCHANGE, **rules)
     with Deployer(evm, dev_key(0)) as deployer:
-        deployment = deployer.deploy([(validator.anchor, validator.power)], tokens, version=vault)
+        deployment = deploy_vault(deployer, exchange, [validator], tokens)
         deployer.send_gas([validator.evm], GAS_WEI)
     contracts = [TokenContract(item.address_bytes, item.scale) for item in deployment.tokens]
-    genesis = NetworkGenesis(
+    genesis = live_genesis(
         name="test",
         time_ms=time.time_ns() // 1_000_000 - age_ms,
-        exchange=msgspec.structs.replace(EXCHANGE, **({"staking": STAKING} | rules)),
+        exchange=exchange,
         validators=[validator],
         vault=deployment.vault_bytes,
         vault_block=deployment.block,
         contracts=contracts,
         epoch_ms=epoch_ms,
-        version=version,
     )
     save_genesis(folder / "genesis.json", genesis)
     save_keys(folder / "keys.json", keys, "secret", scrypt_n=1 << 4)

@@ -166,8 +166,7 @@ def test_the_market_maker_names_an_unknown_market_in_one_line(
     network.bank.fund(wallet, 10**10)
     trio.run(prepare, network, wallet)
     words = [network.url, str(path), "BTC-USD,NO-USD", "70000,1", "0.05"]
-    warning = r"event='unsafe_protocol' .*\n"  # this network runs version 3
-    with pytest.raises(AssertionError, match=rf"^{warning} *no market 'NO-USD' here"):
+    with pytest.raises(AssertionError, match=r"^ *no market 'NO-USD' here"):
         run(TODAY / "market_maker.py", *words, OUTCRY_PASSPHRASE="secret")
 
 

@@ -6,7 +6,6 @@ from typing import Any
 
 import pytest
 import trio
-from msgspec.structs import replace
 
 from outcry.client import (
     AmountOffGrid,
@@ -33,11 +32,11 @@ from tests.released.examples import each_edition
 @pytest.fixture
 def unconnected(genesis: NetworkGenesis) -> Trader:
     """It only makes actions."""
-    return Trader(Nodes(["http://127.0.0.1:9"]), replace(genesis, version=3), Wallet.create())
+    return Trader(Nodes(["http://127.0.0.1:9"]), genesis, Wallet.create())
 
 
 def test_an_asset_has_steps_without_being_a_token(genesis: NetworkGenesis) -> None:
-    grid = Grid(replace(genesis, version=3), "eth/perp")
+    grid = Grid(genesis, "eth/perp")
     assert (grid.base.symbol, grid.size_text(1), grid.price_text(1)) == ("ETH", "0.01", "0.01")
     assert (grid.size("1.5"), grid.price("3000.25")) == (150, 300_025)
     assert grid.fee_text("buy", 15_000) == grid.fee_text("sell", 15_000) == "1.5 USD"
@@ -135,7 +134,7 @@ async def move_until_published(network: SingleNode, owner: Trader, price: int) -
 @pytest.fixture
 def new_network(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SingleNode]:
     """One whose clock nobody has advanced: a key that is authorized there can chat at once."""
-    with local_network(tmp_path_factory.mktemp("network"), version=3) as network:
+    with local_network(tmp_path_factory.mktemp("network")) as network:
         yield network
 
 

@@ -10,11 +10,11 @@ from outcry.client import AmountOffGrid, Grid
 from outcry.client.orders.scaling import scale
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, Side
 from outcry.exchange.types.genesis import ExchangeGenesis, Market, Token
-from outcry.exchange.types.network import NetworkGenesis
+from tests.genesis import live_genesis
 
 TOKENS = [Token("A", 2), Token("B", 2)]
 EXCHANGE = ExchangeGenesis(1, TOKENS, [Market("A-B", 0, 1, 1, 1, 0, 0)], bytes(20), [1], 1_000)
-GRID = Grid(NetworkGenesis("n", 0, EXCHANGE, [], bytes(20), 0, [], 60_000), "A-B")
+GRID = Grid(live_genesis("n", 0, EXCHANGE, [], bytes(20), 0, [], 60_000), "A-B")
 
 
 @given(

@@ -12,6 +12,8 @@ from outcry.exchange.types.genesis import (
 )
 from outcry.exchange.types.network import NetworkGenesis, TokenContract
 from outcry.node.keys import NodeKeys
+from outcry.primitives.evm.guard import GUARDED_VERSION
+from tests.genesis import live_genesis
 
 CONFIG = """
 [node]
@@ -25,7 +27,7 @@ endpoints = ["http://127.0.0.1:1"]
 def genesis_of(keys: NodeKeys) -> NetworkGenesis:
     """A network of one validator, with a stake."""
     operator = OperatorGenesis(b"\1" * 20, 1_000)
-    return NetworkGenesis(
+    return live_genesis(
         name="test",
         time_ms=time.time_ns() // 1_000_000,
         exchange=ExchangeGenesis(
@@ -36,6 +38,7 @@ def genesis_of(keys: NodeKeys) -> NetworkGenesis:
             powers=[1],
             rollup_interval_ms=1_000,
             staking=StakingGenesis(1, 1_000, [operator], 20_000, 700_000, 2),
+            vault_version=GUARDED_VERSION,
         ),
         validators=[keys.public("alice", 1)],
         vault=b"\xaa" * 20,

@@ -98,10 +98,9 @@ def pool_genesis(keys, verifying=KEYS, *, staked=True):
     rules = replace(
         genesis.exchange,
         tokens=[replace(dollar, void_bond_units=BOND), *others],
-        vault_version=2,
         pool=PoolTerms(verifying, [FEE] * 3, [1_000] * 3),
     )
-    return replace(genesis, exchange=rules, version=4)
+    return replace(genesis, exchange=rules)
 
 
 @asynccontextmanager

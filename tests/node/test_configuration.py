@@ -3,17 +3,15 @@
 import msgspec
 import pytest
 
-from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.config import load_config, split_listen
-from outcry.node.execution.state import State
 from outcry.node.faults import ConfigInvalid, GenesisInvalid, KeysMismatch
 from outcry.node.genesis.document import agreement, check_genesis, load_genesis, save_genesis
 from outcry.node.keys import create_keys, load_keys, save_keys
 from outcry.p2p import Limits
 from outcry.primitives import keystore
 from outcry.primitives.text import document
-from tests.genesis import make_genesis
+from tests.genesis import make_genesis, of_first_release
 from tests.saved_files import SAVED
 
 GOOD = """
@@ -165,9 +163,6 @@ def bad_geneses():
         "possession": msgspec.structs.replace(good, validators=[first, thief]),
         "twin": msgspec.structs.replace(good, validators=[first, twin]),
         "powers": msgspec.structs.replace(good, validators=[first, second]),
-        "terms": msgspec.structs.replace(
-            good, exchange=msgspec.structs.replace(good.exchange, vault_version=3), version=8
-        ),
         "contracts": msgspec.structs.replace(good, contracts=[]),
         "market": msgspec.structs.replace(
             good, exchange=msgspec.structs.replace(good.exchange, markets=[lost])
@@ -217,15 +212,16 @@ def test_a_keystore_of_something_else_is_refused(tmp_path):
 
 
 def test_a_genesis_of_the_first_version_does_not_name_it():
-    first = make_genesis()
-    later = msgspec.structs.replace(first, version=NEWEST)
+    later = make_genesis()
+    first = of_first_release(later)
     assert "version" not in document.render(first)
     assert document.parse(NetworkGenesis, document.render(later)) == later
-    assert later.network_id() != first.network_id()
-    assert [State.first(genesis).upgrades.version for genesis in (first, later)] == [1, NEWEST]
+    assert document.parse(NetworkGenesis, document.render(first)) == first
+    assert msgspec.structs.replace(first, version=later.version).network_id() != first.network_id()
 
 
 def test_a_genesis_of_an_unknown_version_asks_for_a_newer_release(tmp_path):
-    save_genesis(tmp_path / "genesis.json", make_genesis(version=NEWEST + 1))
-    with pytest.raises(GenesisInvalid, match=f"install a release that knows version {NEWEST + 1}"):
+    unknown = make_genesis().version + 1
+    save_genesis(tmp_path / "genesis.json", make_genesis(version=unknown))
+    with pytest.raises(GenesisInvalid, match=f"install a release that knows version {unknown}"):
         load_genesis(tmp_path / "genesis.json")

@@ -71,7 +71,7 @@ class House:
 
         exchange = Exchange(genesis or self.genesis.exchange, self.network)
         record = first_upgrades(self.genesis, self.agreed.committee).record()
-        record = msgspec.structs.replace(record, starts=list(starts))
+        record = msgspec.structs.replace(record, starts=[*record.starts, *starts])
         batches = Batches(self.mempool, Crowd([self.keys]), self.genesis.domain())
         batches.fetch = self.fetch
         return Ledger(
@@ -301,7 +301,8 @@ async def test_it_stops_before_the_first_block_by_rules_that_it_does_not_know(ho
     house.ledger = house.make_ledger(starts=[Start(UNKNOWN, 1)])
     with pytest.raises(ExceptionGroup) as caught:
         await house.run(house.commits(2, []))
-    assert caught.group_contains(VersionUnknown, match="since epoch 1 .* version 2")
+    following = house.genesis.version + 1
+    assert caught.group_contains(VersionUnknown, match=f"since epoch 1 .* version {following}")
     assert house.index.newest() is None
 
 
@@ -313,7 +314,7 @@ async def test_it_says_once_an_epoch_what_it_knows_and_from_when_on_it_is_silent
     await house.run(house.commits(3, []))
     (said,) = [event for event in posted if isinstance(event, Announced)]
     announcement = decode_announcement(said.announcement)
-    assert (said.epoch, announcement.starts) == (1, [Start(UNKNOWN, 5)])
+    assert (said.epoch, announcement.starts[-1]) == (1, Start(UNKNOWN, 5))
     assert tuple(announcement.rules) == KNOWN
     assert silent_from == [5]
 

@@ -53,6 +53,7 @@ from outcry.primitives.sealing import allocate, seal
 from outcry.primitives.secp256k1 import EvmKey
 from outcry.primitives.text import document
 from outcry.primitives.validator_set import SET_DOMAIN, SetCertificate, SetSignature, ValidatorSet
+from tests.genesis import of_first_release
 from tests.node.api.api_people import make_genesis
 
 OWNER_SECRET, SECRET = b"\x01" * 32, b"\x02" * 32
@@ -190,9 +191,9 @@ def safe(value):
 
 
 def geneses():
-    """One of today, one of the first release, one whose dollar has few decimals, two with the
-    second vault, and one for each later field of staking."""
-    first = make_genesis(NODES[:4], staked=True)
+    """Stored forms: one with a version, one of the first release, one whose dollar has few
+    decimals, two with the second vault, and one for each later field of staking."""
+    first = of_first_release(make_genesis(NODES[:4], staked=True))
     contracts = [TokenContract(item.address, 10**18 - 1) for item in first.contracts]
     today = replace(first, name="0x12", contracts=contracts, version=3)
     today = replace(today, exchange=replace(today.exchange, funding_ms=1_000))
@@ -205,7 +206,7 @@ def geneses():
     stakings = replace(staking, day_ms=30_000), replace(staking, admission=True)
     return [
         today,
-        make_genesis(NODES[:4], staked=False),
+        of_first_release(make_genesis(NODES[:4], staked=False)),
         replace(first, exchange=coarse, version=3),
         replace(first, exchange=second),
         replace(first, exchange=replace(second, pool=PoolTerms(keys, amounts, amounts)), version=4),

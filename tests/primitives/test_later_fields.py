@@ -8,7 +8,7 @@ from outcry.exchange.types.network import NetworkGenesis
 from outcry.primitives import codec, later_fields
 from outcry.primitives.codec import Malformed, Record
 from outcry.primitives.text import document
-from tests.genesis import make_genesis
+from tests.genesis import make_genesis, of_first_release
 
 
 class First(Record):
@@ -57,7 +57,7 @@ def test_other_fields_are_still_refused():
 
 
 def test_a_genesis_stays_what_it_was_when_its_records_get_a_field(monkeypatch):
-    genesis = make_genesis()
+    genesis = of_first_release(make_genesis())
     told, name = document.render(genesis), genesis.network_id()
     *first, version = msgspec.msgpack.decode(codec.encode(genesis))
     *first[2], funding_ms, vault_version, pool, pool_fees, prices, budgets = first[2]

@@ -12,7 +12,6 @@ import pytest
 
 from outcry.client import Wallet
 from outcry.client.synchronous import Trader
-from outcry.exchange.protocol import NEWEST
 from outcry.node.config import load_config
 from tests.client import single_node
 from tests.rehearsal import seccomp
@@ -52,7 +51,7 @@ def test_a_worker_lowers_its_priority_if_the_unit_allows_it(tmp_path, removed, l
 def test_snapshots_graphql_and_tables_work_under_the_filter(tmp_path):
     log, python = tmp_path / "node.log", python_under(UNIT)
     with single_node.local_chain(tmp_path / "evm") as evm, log.open("w") as file:
-        config, bank = single_node._found(tmp_path, evm, 10_000, NEWEST)
+        config, bank = single_node._found(tmp_path, evm, 10_000)
         url = f"http://{load_config(config).api.listen}"
         command = [*python, "-m", "outcry.cli.main", "node", "run", "--config", config]
         environment = os.environ | {"OUTCRY_PASSPHRASE": "secret"}

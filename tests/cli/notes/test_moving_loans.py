@@ -20,8 +20,6 @@ pytestmark = [pytest.mark.cluster, pytest.mark.long]
 
 OPERATOR = Wallet.from_hex("0c" * 32)
 RULES = {
-    "version": 5,
-    "vault_version": 2,
     "pool": PoolTerms(development_keys(), [100, 100], [10**12, 10**12]),
     "staking": structs.replace(STAKING, operators=[OperatorGenesis(OPERATOR.account, 2 * 10**6)]),
 }

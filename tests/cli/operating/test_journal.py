@@ -17,7 +17,9 @@ from outcry.node.exits import Exit
 from outcry.node.genesis.document import save_genesis
 from outcry.node.keys import NodeKeys, create_keys, load_keys, save_keys
 from outcry.node.opening import open_node
+from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.storage import BlockRow, ChainRecord, Index, Journal
+from tests.genesis import live_genesis
 
 Outcry = Callable[..., Any]
 EPOCH_MS = 60_000
@@ -81,9 +83,10 @@ def genesis_of(keys: NodeKeys, name: str = "test") -> NetworkGenesis:
         fee_account=bytes(20),
         powers=[100],
         rollup_interval_ms=1_000,
+        vault_version=GUARDED_VERSION,
     )
     contracts = [TokenContract(bytes(19) + bytes([i]), 1) for i in (1, 2)]
-    return NetworkGenesis(name, 1, exchange, [validator], bytes(20), 0, contracts, EPOCH_MS)
+    return live_genesis(name, 1, exchange, [validator], bytes(20), 0, contracts, EPOCH_MS)
 
 
 @pytest.fixture

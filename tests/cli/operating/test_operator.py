@@ -27,9 +27,11 @@ from outcry.node.exits import Exit
 from outcry.node.genesis.document import load_genesis, save_genesis
 from outcry.node.keys import load_keys
 from outcry.primitives import codec
+from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.primitives.text import document
 from outcry.storage import Index, Journal
 from tests.client.single_node import SingleNode
+from tests.genesis import live_genesis
 from tests.ipfs import RecordedDaemon
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -53,9 +55,10 @@ def node(outcry: Outcry, tmp_path: Path) -> Path:
         fee_account=bytes(20),
         powers=[validator.power],
         rollup_interval_ms=1_000,
+        vault_version=GUARDED_VERSION,
     )
     contracts = [TokenContract(bytes(19) + bytes([i]), 1) for i in (1, 2)]
-    genesis = NetworkGenesis("test", 1, exchange, [validator], bytes(20), 0, contracts, 60_000)
+    genesis = live_genesis("test", 1, exchange, [validator], bytes(20), 0, contracts, 60_000)
     save_genesis(tmp_path / "alice" / "genesis.json", genesis)
     return tmp_path / "alice" / "node.toml"
 

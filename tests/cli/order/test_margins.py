@@ -4,7 +4,6 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from msgspec.structs import replace
 
 from outcry.features.perpetuals.types.responses import (
     MarginView,
@@ -21,7 +20,7 @@ from tests.still_node import still_node
 
 Outcry = Callable[..., Any]
 OWNER = "0x71C7656EC7ab88b098defB751B7401B5f6d8976F"
-GENESIS = replace(make_genesis(), version=3)
+GENESIS = make_genesis()
 HOSTILE = "\x1b[2J[/bold]down"
 
 

@@ -8,7 +8,7 @@ from tests.client.single_node import local_network
 
 @pytest.fixture
 def network(tmp_path_factory):
-    with local_network(tmp_path_factory.mktemp("network"), version=8) as network:
+    with local_network(tmp_path_factory.mktemp("network")) as network:
         yield network
 
 

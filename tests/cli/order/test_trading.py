@@ -196,10 +196,8 @@ def test_a_refusal_has_a_code_and_a_sentence(
         network.bank.fund(Wallet.load(wallet, "secret"), 10**6)
         trade("wallet", "deposit", "USD", "10", "--wallet", str(wallet))
     done = trade(*words, "--wallet", str(wallet), code=code)
-    warning, _, error = done.err.partition("\n")
-    assert warning.startswith("warning: this network runs version 3")
-    assert error.startswith("error E")
-    assert said in error
+    assert done.err.startswith("error E")
+    assert said in done.err
     assert "action" not in done.err.partition("next:")[0]  # there is only one
     assert done.out == ""
 

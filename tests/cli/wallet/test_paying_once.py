@@ -36,7 +36,7 @@ pytestmark = pytest.mark.parametrize(
 
 @pytest.fixture(scope="module")
 def network(tmp_path_factory):
-    with local_network(tmp_path_factory.mktemp("network"), version=6) as running:
+    with local_network(tmp_path_factory.mktemp("network")) as running:
         yield running
 
 

@@ -35,7 +35,6 @@ from tests.node.api.api_people import Trader, make_genesis
 from tests.node.api.api_served import in_thread
 from tests.node.api.api_world import FUNDS, LocalNode, World
 
-VERSION = 4
 USD = 10**6
 NETWORK_FEE = USD // 100
 FEE = 2 * NETWORK_FEE  # of a node that carries
@@ -116,7 +115,8 @@ class PoolNetwork:
 
     async def _status(self):
         status = await self.world.node.status()
-        return replace(status, protocol=ProtocolView(VERSION, VERSION, *[0] * 5))
+        version = self.world.node.genesis.version
+        return replace(status, protocol=ProtocolView(version, version, *[0] * 5))
 
     def _call(self, work, *arguments):
         """Also from a test that runs on trio itself."""
@@ -151,9 +151,7 @@ async def _world_with_pool(directory: Path) -> AsyncIterator[World]:
     keys = [create_keys()]
     plain = make_genesis(keys, staked=True)
     terms = PoolTerms(development_keys(), [NETWORK_FEE] * 3, [DAY_UNITS] * 3)
-    genesis = replace(
-        plain, version=VERSION, exchange=replace(plain.exchange, vault_version=2, pool=terms)
-    )
+    genesis = replace(plain, exchange=replace(plain.exchange, pool=terms))
     api = ApiSection(requests_per_second=10**6)
     with closing(
         Index.open(directory / "index.db", genesis.network_id(), tables=feature_tables())

@@ -16,7 +16,6 @@ from outcry.node.genesis.document import save_genesis
 from outcry.node.tables import feature_tables
 from outcry.primitives.evm.guard import pack_stakers
 from outcry.primitives.ipfs.cid import cid_of
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.settlement.deploying.preparation import GuardPlan
 from outcry.settlement.signing import LocalKey
 from outcry.storage import BlockRow, ChainRecord, Index
@@ -42,11 +41,10 @@ class Scene(ExitStack):
         self.vault = self.deployer.deploy(SIGNERS, PLANS, version=3, guard=guard, **times)
         self.genesis = structs.replace(
             GENESIS,
-            exchange=structs.replace(GENESIS.exchange, chain_id=CHAIN_ID, vault_version=3),
+            exchange=structs.replace(GENESIS.exchange, chain_id=CHAIN_ID),
             vault=self.vault.vault_bytes,
             vault_block=self.vault.block,
             contracts=[TokenContract(one.address_bytes, one.scale) for one in self.vault.tokens],
-            version=BALLOTS_VERSION,
         )
         self.chain = self.connect(settlement.dev_key(1))
 

@@ -13,8 +13,10 @@ from outcry.exchange.types.file_request import KeepFile, RemoveFile, sign_file_r
 from outcry.exchange.types.network import NetworkGenesis, TokenContract
 from outcry.node.keys import NodeKeys
 from outcry.primitives.ed25519 import SigningKey
+from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.primitives.ipfs.unixfs import Cutter
 from outcry.primitives.secp256k1 import EvmKey
+from tests.genesis import live_genesis
 
 START_MS = 1_700_000_000_000
 MARKET = "BTC-USD"
@@ -118,7 +120,7 @@ def make_genesis(keys: list[NodeKeys], *, staked: bool) -> NetworkGenesis:
         unbonding_epochs=3,
     )
     names = ["solo"] if len(keys) == 1 else [f"v{number}" for number in range(len(keys))]
-    return NetworkGenesis(
+    return live_genesis(
         name="test",
         time_ms=START_MS,
         exchange=genesis.ExchangeGenesis(
@@ -134,6 +136,7 @@ def make_genesis(keys: list[NodeKeys], *, staked: bool) -> NetworkGenesis:
             rollup_interval_ms=1,
             staking=staking if staked else None,
             fees=FEE_RULES,
+            vault_version=GUARDED_VERSION,
         ),
         validators=[key.public(name, 250_000) for name, key in zip(names, keys, strict=True)],
         vault=b"\xaa" * 20,

@@ -1,4 +1,4 @@
-"""A served world at version 3, whose five validators report the price that a test sets.
+"""A served world whose five validators report the price that a test sets.
 
 async with open_perpetual(tmp_path) as world:
     await world.trade(world.alice, world.bob, 100)
@@ -113,7 +113,7 @@ async def open_asked(directory, **told):
 @asynccontextmanager
 async def open_perpetual(directory, **told):
     """The market is open. Alice has a margin of 309 USD, and Bob one of 100,000."""
-    async with open_asked(directory, version=3, validators=VALIDATORS, **told) as world:
+    async with open_asked(directory, validators=VALIDATORS, **told) as world:
         world.report(PRICE)
         await world.do(world.alice, AddMargin(USD, 309 * DOLLAR), SetLeverage(PERP, 25))
         await world.do(world.bob, AddMargin(USD, 100_000 * DOLLAR))

@@ -17,7 +17,6 @@ from typing import Any, cast
 
 import numpy as np
 import trio
-from msgspec.structs import replace
 
 from outcry.answers.node import CheckpointView, EvmView, PeerView, Status
 from outcry.answers.orders import EnvelopeStatus
@@ -538,11 +537,11 @@ class World:
 
 @asynccontextmanager
 async def open_world(
-    directory: Path, *, validators: int = 1, staked: int = True, version: int = 1, **api: int
+    directory: Path, *, validators: int = 1, staked: int = True, **api: int
 ) -> AsyncIterator[World]:
     """A world with an empty index in `directory`; `api` changes the [api] section."""
     keys = [create_keys() for _ in range(validators)]
-    genesis = replace(make_genesis(keys, staked=bool(staked)), version=version)
+    genesis = make_genesis(keys, staked=bool(staked))
     index = Index.open(directory / "index.db", genesis.network_id(), tables=feature_tables())
     try:
         world = World(LocalNode(genesis, keys, index, ApiSection(**api)), keys)

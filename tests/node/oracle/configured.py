@@ -17,7 +17,7 @@ DEVELOPMENT, REAL = 31_337, 1
 @seeded("genesis_on")
 def genesis_on(chain_id, dollar="USD"):
     """One validator; there are XOM and dollars."""
-    genesis = make_genesis(1, time_ms=GENESIS_MS, version=3)
+    genesis = make_genesis(1, time_ms=GENESIS_MS)
     xom, usd = genesis.exchange.tokens
     tokens = [xom, replace(usd, symbol=dollar)]
     return replace(genesis, exchange=replace(genesis.exchange, chain_id=chain_id, tokens=tokens))

@@ -6,7 +6,6 @@ import pytest
 
 from outcry.exchange.envelope import seal_envelope
 from outcry.exchange.orders.commitments import Commitments
-from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.actions import Cancel, CancelAll
 from outcry.exchange.work.allowance import SCALE
 from outcry.exchange.work.allowances import Allowances
@@ -24,7 +23,7 @@ RICH, *POOR = (Trader(number) for number in range(41, 50))
 async def world(tmp_path, monkeypatch):
     monkeypatch.setattr(credit, "INITIAL_ITEMS", WINDOW // 2)
     monkeypatch.setattr(gate, "_now_ms", lambda: 0)
-    async with open_world(tmp_path, validators=4, version=NEWEST) as made:
+    async with open_world(tmp_path, validators=4) as made:
         await made.fund(RICH, *POOR)
         for one in POOR:
             allowance(made, one).set_funds(0, made.node.exchange.time_ms)

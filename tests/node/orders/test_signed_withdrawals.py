@@ -13,8 +13,8 @@ ALICE = Trader(1)
 
 
 @pytest.fixture
-async def world(tmp_path, request):
-    async with open_world(tmp_path, validators=4, version=getattr(request, "param", 6)) as made:
+async def world(tmp_path):
+    async with open_world(tmp_path, validators=4) as made:
         made.deposit(ALICE, 0, FUNDS)
         await made.block()
         yield made
@@ -54,12 +54,3 @@ async def test_it_comes_by_gossip_and_from_validators_unless_it_is_forged_or_ove
     assert [is_held(world, wire) for wire in (gossiped, pushed, over)] == [True, True, False]
     with pytest.raises(BadSignature):
         await gossip(world, [withdrawal(world, 4).replace(b"\xa32.5", b"\xa39.5")])
-
-
-@pytest.mark.parametrize("world", [5], indirect=True)
-async def test_before_version_6_it_is_not_handed_on_to_nodes_that_would_blame_the_sender(world):
-    wire = withdrawal(world)
-    (answer,) = await world.node.submit([wire])
-    assert answer.code == "E101"
-    assert await gossip(world, [wire]) == 0
-    assert not is_held(world, wire)

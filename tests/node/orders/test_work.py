@@ -21,7 +21,7 @@ EVE = Trader(41)
 
 @pytest.fixture
 async def world(tmp_path):
-    async with serving(tmp_path, validators=4, version=8) as made:
+    async with serving(tmp_path, validators=4) as made:
         await made.fund(EVE)
         yield made
 

@@ -11,7 +11,6 @@ from msgspec import structs
 from outcry import settlement
 from outcry.evm.log_spans import LogSpans
 from outcry.exchange.types.network import TokenContract
-from outcry.exchange.types.vault_terms import first_stakers
 from outcry.node.agreement.members import Members
 from outcry.node.config import EvmSection
 from outcry.node.faults import OtherHistory
@@ -21,11 +20,10 @@ from outcry.node.settlement.observer import Observer
 from outcry.primitives.bls import AnchorKey, aggregate
 from outcry.primitives.evm.anchors import data_hash, keccak, withdrawal_leaf, word
 from outcry.primitives.evm.anchors import signers_hash as anchors_hash
-from outcry.primitives.evm.guard import ValidatorTree
-from outcry.settlement.deploying.preparation import GuardPlan
 from outcry.settlement.evm import local_chain
 from outcry.settlement.faults import ChainBehind, ChainContradiction, TransactionReverted
 from tests.client.single_node import CHAIN_ID, GAS_WEI, PLANS
+from tests.genesis import deploy_vault
 from tests.node.signing_house import CHANGES, GENESIS, KEYS, House, rollup, signers_of
 from tests.providers import provider
 from tests.settlement.conftest import Relay
@@ -48,18 +46,16 @@ def validators(evm, tmp_path, monkeypatch):
     open_now = []
 
     def make(
-        silence_s=1_000, confirmations=0, endpoints=None, window_s=0, turn_ms=TURN_MS, version=2
+        silence_s=1_000, confirmations=0, endpoints=None, window_s=0, turn_ms=TURN_MS, version=3
     ):
-        founders = ValidatorTree(first_stakers(GENESIS.exchange, GENESIS.validators))
-        guard = {"version": 3, "guard": GuardPlan(founders.root, {})} if version == 3 else {}
-        stated_version = {"vault_version": 3} if guard else {}
+        exchange = structs.replace(GENESIS.exchange, chain_id=CHAIN_ID, vault_version=version)
+        times = {"silence_s": silence_s, "window_s": window_s}
         with settlement.Deployer(evm, settlement.dev_key(0)) as deployer:
-            signers = [(item.anchor, item.power) for item in GENESIS.validators]
-            vault = deployer.deploy(signers, PLANS, silence_s=silence_s, window_s=window_s, **guard)
+            vault = deploy_vault(deployer, exchange, GENESIS.validators, PLANS, **times)
             deployer.send_gas([key.evm_key().address for key in KEYS], GAS_WEI)
         genesis = structs.replace(
             GENESIS,
-            exchange=structs.replace(GENESIS.exchange, chain_id=CHAIN_ID, **stated_version),
+            exchange=exchange,
             vault=vault.vault_bytes,
             vault_block=vault.block,
             contracts=[TokenContract(item.address_bytes, item.scale) for item in vault.tokens],

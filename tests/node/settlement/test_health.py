@@ -29,7 +29,7 @@ def scene(tmp_path, monkeypatch):
     with local_chain(tmp_path / "chain") as evm:
         issuer, wallet = Issuer(evm), Wallet.create()
         tokens = [TokenDeployment("USD", issuer.address, 4, 100), PLANS[1]]
-        config, bank = _found(tmp_path, evm, HOUR_MS, 7, tokens=tokens)
+        config, bank = _found(tmp_path, evm, HOUR_MS, tokens=tokens)
         bank.fund(wallet, 1_000 * 10**4)
         with LocalNode(config, "secret", realtime=True) as node:
             node.advance(0)

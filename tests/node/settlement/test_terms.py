@@ -2,7 +2,6 @@
 
 import msgspec
 import pytest
-from msgspec.structs import replace
 
 from outcry.features.staking.types.actions import TopUp
 from outcry.node.alarms.records import Records
@@ -16,19 +15,13 @@ from outcry.node.tables import feature_tables
 from outcry.primitives.evm.guard import Terms, ValidatorTree, decode_terms
 from outcry.storage import Index
 from tests.node.api import api_world
-from tests.node.api.api_people import STAKE_MIN, make_genesis, operator
-
-
-def guarded_genesis(keys, *, staked):
-    genesis = make_genesis(keys, staked=staked)
-    return replace(genesis, exchange=replace(genesis.exchange, vault_version=3))
+from tests.node.api.api_people import STAKE_MIN, operator
 
 
 @pytest.fixture
-async def node(tmp_path, monkeypatch):
+async def node(tmp_path):
     """Its first rollup block states a tree, and its second one nothing."""
-    monkeypatch.setattr(api_world, "make_genesis", guarded_genesis)
-    async with api_world.open_world(tmp_path, version=9) as world:
+    async with api_world.open_world(tmp_path) as world:
         await world.fund(founder := operator(0))
         await world.do(founder, TopUp(1))
         for _ in range(2):

@@ -7,7 +7,6 @@ import pytest
 import trio
 
 from outcry.client import Trader, Wallet
-from outcry.exchange.protocol import NEWEST
 from outcry.node.config import Config, EvmSection, NodeSection, StorageSection
 from outcry.node.history.archives import needs_all_blocks
 from outcry.node.tables import feature_tables
@@ -36,7 +35,7 @@ def trades_at(url):
 def test_a_new_archive_begins_at_the_genesis_and_refetches_lost_segments(tmp_path, monkeypatch):
     monkeypatch.setattr(single_node, "CONFIG", single_node.CONFIG + '[storage]\nkeep = "all"\n')
     (late := tmp_path / "late").mkdir()
-    with single_node.running_network(tmp_path, 10_000, version=NEWEST) as network:
+    with single_node.running_network(tmp_path, 10_000) as network:
 
         def view_of(folder):
             return IndexView.open(folder / "data" / "index.db", network.bank.genesis.network_id())

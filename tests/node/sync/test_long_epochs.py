@@ -143,14 +143,6 @@ def test_a_restart_keeps_the_explanations_of_the_election(tmp_path):
         assert again._validator.node.participation.election.reasons == reasons != {}
 
 
-@pytest.mark.long
-def test_released_protocols_have_no_signed_snapshot_within_an_epoch(tmp_path):
-    with local_node(tmp_path, version=7) as node:
-        node.advance(2 * HOUR_S, step=HOUR_S)
-        wait_until(lambda: not node._validator.node.snapshots.is_busy)
-    assert snapshots(node.log) == []
-
-
 def test_the_history_at_the_start_of_an_epoch_has_the_fields_that_releases_read():
     assert msgspec.msgpack.decode(History([], [], [], []).encode()) == [[], [], [], []]
 
@@ -174,7 +166,7 @@ def test_a_gateway_joins_within_an_epoch_from_a_node_that_has_pruned_its_start(t
     other.mkdir()
     with single_node.local_chain(folder / "evm") as evm:
         age_ms = 1_000 * (hours * HOUR_S + 120)
-        config, bank = single_node._found(folder, evm, DAY_MS, 8, age_ms=age_ms)
+        config, bank = single_node._found(folder, evm, DAY_MS, age_ms=age_ms)
         with LocalNode(config, "secret") as node:
             for _ in range(hours):
                 node.advance(HOUR_S, step=HOUR_S / 2)

@@ -57,7 +57,7 @@ class Served:
 @asynccontextmanager
 async def open_served(directory):
     """With `UNITS` of each token for both traders, in the final block 1."""
-    async with open_asked(directory, version=7) as asked:
+    async with open_asked(directory) as asked:
         api, voter = Served(asked), operator(0)
         await asked.world.fund(voter)
         await asked.do(voter, OperateState(TERMS))

@@ -29,9 +29,8 @@ async def api(tmp_path, monkeypatch):
         yield api
 
 
-@pytest.mark.parametrize("version", [1, 7])
-async def test_without_a_state_lists_are_empty_and_markets_are_refused(tmp_path, version):
-    async with open_asked(tmp_path, version=version) as api:
+async def test_without_a_state_lists_are_empty_and_markets_are_refused(tmp_path):
+    async with open_asked(tmp_path) as api:
         assert (await api.read("/v1/proven"))["operated"] is None
         for rest, name in ("", "accounts"), ("/orders", "orders"), ("/history", "entries"):
             assert (await api.read(f"/v1/owners/{api.alice.hex}/proven{rest}"))[name] == []

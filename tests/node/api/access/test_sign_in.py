@@ -26,7 +26,7 @@ from outcry.node.api.sign_in.sessions import TOKEN_S, Sessions
 from outcry.node.api.texts import hexed
 from outcry.node.faults import BadRequest, TooManyRequests
 from tests.node.api.api_client import Client
-from tests.node.api.api_world import Trader, open_world
+from tests.node.api.api_world import Trader
 from tests.node.api.test_api_stream import serving
 
 NODE = "https://node.example.org"
@@ -39,7 +39,7 @@ async def world(tmp_path, monkeypatch):
     monkeypatch.setattr(allowance, "WINDOW_S", 3_600)
     limits = {"requests_per_second": REQUESTS, "envelopes_per_second": ENVELOPES}
     names = {"domains": ["Node.example.org"], "proxies": ["127.0.0.1"]}
-    async with serving(tmp_path, version=8, **names, **limits) as world:
+    async with serving(tmp_path, **names, **limits) as world:
         await world.fund(ALICE, BOB)
         world.now_s = 1_800_000_000  # 2027-01-15T08:00:00Z
         world.sessions = Sessions(world.node, lambda: world.now_s)
@@ -195,13 +195,6 @@ async def test_a_balance_that_is_passed_on_counts_for_one_owner(world):
         world.next_epoch()  # which cuts a rollup block
         await world.block()
     assert client_of(world.sessions, second).owner == second.hex
-
-
-async def test_nobody_signs_in_before_money_is_counted(tmp_path):
-    async with open_world(tmp_path, domains=["node.example.org"]) as world:
-        await world.fund(ALICE)
-        with pytest.raises(NotFunded, match="protocol 8"):
-            client_of(Sessions(world.node), ALICE)
 
 
 def test_used_nonces_are_bounded_for_each_owner_and_expire():

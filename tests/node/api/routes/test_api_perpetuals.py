@@ -15,7 +15,6 @@ from tests.node.api.api_perpetual_world import (
     PRICE,
     SYMBOL,
     TICK_UNITS,
-    open_asked,
     open_perpetual,
 )
 from tests.node.api.api_world import MARKET, buy, sell
@@ -40,22 +39,6 @@ async def test_every_route_answers_what_the_document_promises(world):
     await world.trade(world.alice, world.bob, 100)
     for path in examples(world).values():
         await world.read(path)
-
-
-async def test_before_version_3_lists_are_empty_and_the_rest_says_what_to_wait_for(tmp_path):
-    lists = {"/v1/perpetuals": "markets", "/v1/oracle": "markets"}
-    lists["/v1/accounts/{address}/margin/history"] = "entries"
-    async with open_asked(tmp_path) as world, connected(world) as client:
-        for route, path in examples(world).items():
-            if route in lists:
-                assert (await world.read(path))[lists[route]] == []
-            else:
-                step = "outcry status says when the next one starts"
-                assert await world.refusal(path) == (404, "E219", step)
-        told = await client.ask(op="subscribe", channel="perpetual", market=SYMBOL)
-        assert told["error"]["code"] == "E219"
-        told = await client.subscribe("margin", account=world.alice.hex)
-        assert told["data"] == {"margins": []}
 
 
 async def test_a_market_tells_its_terms_prices_and_open_interest(world):
