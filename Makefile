@@ -110,7 +110,7 @@ lock: ## write requirements.lock from pyproject.toml; ARGS=--upgrade for newer v
 clean: ## remove caches and build output; keeps .venv, .extras and networks' state
 	@rm -rf build dist .pytest_cache .mypy_cache .ruff_cache .hypothesis .import_linter_cache \
 	    .coverage .coverage.* .setup benchmarks/out
-	@rm -rf outcry/__compiled__ primitives/bn254/__compiled__
+	@rm -rf outcry/__compiled__ outcry/primitives/bn254/__compiled__
 	@find . -path ./.venv -prune -o -path ./.extras -prune -o -path ./.git -prune -o \
 	    -type d -name __pycache__ -print0 | xargs -0 -r rm -rf
 

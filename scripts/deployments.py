@@ -1,4 +1,4 @@
-"""Write routing/venues/deployments.json from the packages of `scripts/setup-extras venues`.
+"""Write the venues' deployments.json from the packages of `scripts/setup-extras venues`.
 
 Addresses are the makers'. A code hash is that of what their creation code returns at that address.
 """
@@ -20,7 +20,7 @@ from eth_utils.crypto import keccak
 
 ROOT = Path(__file__).resolve().parent.parent
 PACKAGES = ROOT / ".extras" / "venues" / "node_modules"
-TARGET = ROOT / "routing" / "venues" / "deployments.json"
+TARGET = ROOT / "outcry" / "routing" / "venues" / "deployments.json"
 UNISWAP = PACKAGES / "@uniswap"
 UNISWAP_V3 = UNISWAP / "v3-core/artifacts/contracts/UniswapV3Factory.sol/UniswapV3Factory.json"
 PANCAKESWAP = PACKAGES / "@pancakeswap"

@@ -16,7 +16,6 @@ import json
 import re
 import runpy
 import sys
-import tomllib
 from collections.abc import Iterator
 from functools import cache
 from itertools import groupby, pairwise
@@ -24,9 +23,10 @@ from pathlib import Path
 from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parent.parent
+PACKAGE = ROOT / "outcry"
 PAGE = ROOT / "docs" / "reference" / "errors.md"
 TABLE = ROOT / "node" / "api" / "meanings.json"
-INSTALLING = runpy.run_path(str(ROOT / "primitives" / "runtime" / "installing.py"))
+INSTALLING = runpy.run_path(str(PACKAGE / "primitives" / "runtime" / "installing.py"))
 
 RESERVED = {"E229", "E232", "E499", "E721", "E810"}  # once in use, so never given out again
 LOADED_BY = {
@@ -68,20 +68,18 @@ class Declared(NamedTuple):
 
 
 def packages() -> list[str]:
-    """The packages that the wheel ships and that have code."""
-    project = tomllib.loads((ROOT / "pyproject.toml").read_text())
-    names = project["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"]
-    return [name for name in names if (ROOT / name / "__init__.py").exists()]
+    """The packages inside `outcry`."""
+    return sorted(path.parent.name for path in PACKAGE.glob("*/__init__.py"))
 
 
 def _classes() -> Iterator[tuple[str, ast.Module, ast.ClassDef]]:
     """Package, module and definition of each class in the modules that can define faults."""
     for package in packages():
-        for path in sorted((ROOT / package).rglob("*.py")):
+        for path in sorted((PACKAGE / package).rglob("*.py")):
             source = path.read_text(encoding="utf-8")
             if not re.search(r'code="E|^class \w+\(.*Fault', source, re.MULTILINE):
                 continue
-            parts = path.relative_to(ROOT).with_suffix("").parts
+            parts = path.relative_to(PACKAGE).with_suffix("").parts
             owner = LOADED_BY[parts[2]] if package == "features" else package
             module = ast.parse(source)
             for node in module.body:

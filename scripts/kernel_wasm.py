@@ -10,14 +10,13 @@ import sys
 from importlib.metadata import distributions
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from types import ModuleType
 
 ZIG_VERSION = "0.17.1"
 STEP_TIMEOUT_S = 300
 STACK_BYTES = 1 << 20  # it lies first, so a deeper one traps
 
 ROOT = Path(__file__).resolve().parent.parent
-PACKAGE = ROOT / "primitives" / "bn254"
+PACKAGE = ROOT / "outcry" / "primitives" / "bn254"
 TARGET = ROOT / "web" / "protocol" / "src" / "proving" / "built" / "kernel.wasm"
 STAMP = TARGET.with_name(".made-from")
 COMPILE = (
@@ -61,8 +60,7 @@ def compiled() -> bytes:
 
 def tables() -> bytes:
     """A section for each width of Poseidon: the number of partial rounds, then the table."""
-    package = sys.modules["outcry"] = ModuleType("outcry")  # a source distribution has no links
-    package.__path__ = [str(ROOT), str(ROOT / "outcry")]
+    sys.path.insert(0, str(ROOT))
     from outcry.primitives.bn254.grain import PARTIAL_ROUNDS
     from outcry.primitives.bn254.poseidon import table_words
 

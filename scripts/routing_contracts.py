@@ -1,4 +1,4 @@
-"""Compile the contracts of routing/contracts and evm, or the named ones, into their artifacts.
+"""Compile the contracts of `routing` and `evm`, or the named ones, into their artifacts.
 
 python scripts/routing_contracts.py Aggregator
 """
@@ -12,7 +12,7 @@ sys.path.insert(0, str(ROOT))
 
 from outcry.settlement.compile import compiler_output  # noqa: E402
 
-FOLDERS = ROOT / "routing" / "contracts", ROOT / "evm"
+FOLDERS = ROOT / "outcry" / "routing" / "contracts", ROOT / "outcry" / "evm"
 
 
 def main() -> None:

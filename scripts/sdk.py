@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Write docs/reference/sdk.md from the SDK's classes.
 
-With `--types`, which `scripts/generate` gives, write the stubs in `client/` instead.
+With `--types`, which `scripts/generate` gives, write the stubs in `outcry/client/` instead.
 """
 
 import ast
@@ -25,8 +25,8 @@ from outcry.features.notes.client.shielded_wallet import ShieldedWallet
 from outcry.routing.session import Routing
 
 ROOT = Path(__file__).resolve().parent.parent
-TYPES = ROOT / "client" / "synchronous.pyi"
-FEATURE_TYPES = ROOT / "client" / "_features.pyi"
+TYPES = ROOT / "outcry" / "client" / "synchronous.pyi"
+FEATURE_TYPES = ROOT / "outcry" / "client" / "_features.pyi"
 PAGE = ROOT / "docs" / "reference" / "sdk.md"
 INTRODUCTION = """\
 # SDK reference
@@ -145,7 +145,7 @@ def _about(node: ast.FunctionDef | ast.AsyncFunctionDef) -> str:
 
 
 def stub() -> str:
-    """`client/synchronous.pyi`."""
+    """`outcry/client/synchronous.pyi`."""
     needed: dict[str, tuple[str, str]] = {}
     bodies = [_class(real, needed) for real in CLASSES]
     ours = {real.__name__ for real in CLASSES}
@@ -153,7 +153,7 @@ def stub() -> str:
 
 
 def feature_stub() -> str:
-    """`client/_features.pyi`."""
+    """`outcry/client/_features.pyi`."""
     needed = {kind.__name__: (kind.__module__, kind.__name__) for kind in (Iterator, Namespace)}
     each = "def _namespaces(self) -> Iterator[Namespace]: ..."
     bodies = [

@@ -32,7 +32,7 @@ class MadeFiles(BuildHookInterface[Any]):
 
     def dependencies(self) -> list[str]:
         """The packages that this build needs for whatever is not built yet."""
-        lines = Path(self.root, "client", "requirements.txt").read_text().splitlines()
+        lines = Path(self.root, "outcry", "client", "requirements.txt").read_text().splitlines()
         libraries = [line for line in lines if not line.startswith("#")]
         needed: set[str] = set()
         if not self._script("scripts/generate")["is_current"]():
@@ -60,7 +60,7 @@ class MadeFiles(BuildHookInterface[Any]):
             build_data["infer_tag"] = bool(native)
 
     def _is_native(self) -> bool:
-        switch = self._script("primitives/compiled.py")["SWITCH"]
+        switch = self._script("outcry/primitives/compiled.py")["SWITCH"]
         return self.target_name == "wheel" and not os.environ.get(switch)
 
     def _pinned(self, lines: set[str]) -> list[str]:
@@ -85,7 +85,7 @@ class MadeFiles(BuildHookInterface[Any]):
 
     def _kernel(self) -> dict[str, str]:
         """All flavours, because a wheel may go to another processor."""
-        building = self._script("primitives/bn254/building.py")
+        building = self._script("outcry/primitives/bn254/building.py")
         flavours = *building["flavours"](), building["BATCHING"]
         try:
             libraries = [building["build"](flavour) for flavour in flavours]
@@ -93,7 +93,7 @@ class MadeFiles(BuildHookInterface[Any]):
             self.app.display_warning(f"{error}\nthis goes on without private payments: no kernel")
             return {}
         root = Path(self.root).resolve()
-        return {str(path): f"outcry/{path.relative_to(root)}" for path in libraries}
+        return {str(path): str(path.relative_to(root)) for path in libraries}
 
     def _compiled_modules(self) -> dict[str, str]:
         compiler = self._script("scripts/compile")

@@ -63,7 +63,7 @@ def documented_advice(kind: type) -> str:
 def test_the_list_has_every_class_that_is_raised(faults: list[ERRORS.Declared]) -> None:
     """The script reads sources; this imports them. A class without subclasses needs a code."""
     for package in ERRORS.packages():
-        for module in pkgutil.walk_packages([str(ROOT / package)], f"outcry.{package}."):
+        for module in pkgutil.walk_packages([str(ROOT / "outcry" / package)], f"outcry.{package}."):
             if not module.name.endswith("__main__"):
                 importlib.import_module(module.name)
     kinds = Fault.__subclasses__()

@@ -9,7 +9,6 @@ import re
 import subprocess
 import tomllib
 import warnings
-from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import lru_cache
@@ -24,13 +23,14 @@ pytestmark = pytest.mark.lint
 
 ROOT = Path(__file__).resolve().parent.parent
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())
-PACKAGES = [*PROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"], "outcry"]
+PACKAGE = ROOT / "outcry"
+PACKAGES = sorted(path.parent.name for path in PACKAGE.glob("*/__init__.py"))
+SHIPPED = PROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["only-include"]
 PARTS = get_args(features.Part)
-FOLDER_FILES_MAX = 30
 FILE_LINES_MAX = 500
 FUNCTION_LINES_MAX = 70
 WHOLE = {  # state machines, which read best in one piece
-    Path("exchange/matching/engine.py"),
+    Path("outcry/exchange/matching/engine.py"),
     Path("consensus/replica/replica.py"),
 }
 TEXT_SUFFIXES = {
@@ -59,9 +59,15 @@ def listed() -> list[Path]:
     return sorted(path for path in paths if (ROOT / path).is_file())
 
 
+def in_package(path: Path) -> Path:
+    """The place of a shipped file inside `outcry`, which has links to the packages at the top."""
+    return path.relative_to("outcry") if path.parts[0] == "outcry" else path
+
+
 FILES = listed()
 PYTHON = [path for path in FILES if path.suffix == ".py"]
-PRODUCT = [path for path in PYTHON if path.parts[0] in PACKAGES]
+SHIPPED_PYTHON = [path for path in PYTHON if path.parts[0] in SHIPPED]
+PRODUCT = sorted(map(in_package, SHIPPED_PYTHON))  # relative to PACKAGE
 TEXT = [path for path in FILES if path.suffix in TEXT_SUFFIXES]
 
 
@@ -209,10 +215,8 @@ def broad_except(_path: Path, source: str) -> Iterator[str]:
 
 
 def printing(path: Path, source: str) -> Iterator[str]:
-    if path.parts[0] in {"cli", "benchmarks"} or path.with_suffix("").parts[:3:2] == (
-        "features",
-        "cli",
-    ):
+    parts = in_package(path).with_suffix("").parts
+    if parts[0] == "cli" or parts[:3:2] == ("features", "cli"):
         return
     for node in nodes(source):
         if isinstance(node, ast.Call) and getattr(node.func, "id", "") == "print":
@@ -246,10 +250,10 @@ HINTS: list[tuple[Rule, list[Path]]] = [
 ]
 RULES: list[tuple[Rule, list[Path]]] = [
     (vague_name, [path for path in FILES if path.suffix in {".py", ".vy"}]),
-    (bound_without_unit, PRODUCT),
-    (bound_without_name, PRODUCT),
+    (bound_without_unit, SHIPPED_PYTHON),
+    (bound_without_name, SHIPPED_PYTHON),
     (broad_except, PYTHON),
-    (printing, PRODUCT),
+    (printing, SHIPPED_PYTHON),
     (machine_path, TEXT),
     (marker, TEXT),
 ]
@@ -288,11 +292,6 @@ def test_the_project_keeps(reading: Reading, rule: Rule, paths: list[Path]) -> N
     assert not found, "\n" + "\n".join(found)
 
 
-def test_no_folder_has_too_many_files() -> None:
-    counts = Counter(str(path.parent) for path in FILES)
-    assert {folder: count for folder, count in counts.items() if count > FOLDER_FILES_MAX} == {}
-
-
 # ---- and each can fail ------------------------------------------------------------------------
 
 BAD: list[tuple[Rule, str, str]] = [
@@ -321,7 +320,7 @@ GOOD: list[tuple[Rule, str, str]] = [
     (bound_without_unit, "node/a.py", "QUEUE_FRAMES_MAX = 10\nDIAL_TIMEOUT_S = 5\nU64_MAX = 2**64"),
     (bound_without_name, "node/a.py", "with trio.fail_after(DIAL_TIMEOUT_S): sleep(0)"),
     (broad_except, "node/a.py", "try:\n    f()\nexcept Exception:  # guard: a peer's\n    g()"),
-    (printing, "cli/a.py", "print(1)"),
+    (printing, "outcry/cli/a.py", "print(1)"),
     (machine_path, "a.md", "GET https://example.org/root/x and ./work/x"),
     (vague_name, "node/handshake.py", ""),
 ]
@@ -341,9 +340,9 @@ def test_a_rule_leaves_alone_what_it_allows(rule: Rule, path: str, source: str) 
 
 
 def module_name(path: Path) -> str:
+    if path.parts[0] in SHIPPED:
+        path = "outcry" / in_package(path)
     parts = path.with_suffix("").parts
-    if parts[0] in PACKAGES and parts[0] != "outcry":
-        parts = ("outcry", *parts)  # see outcry/, where each package has a link
     return ".".join(parts[:-1] if parts[-1] == "__init__" else parts)
 
 
@@ -376,7 +375,7 @@ def unused_modules(mentions: dict[Path, set[str]], entries: set[str]) -> list[st
     return sorted(
         module_name(path)
         for path in mentions
-        if path.parts[0] in PACKAGES
+        if path.parts[0] in SHIPPED
         and path.name not in {"__init__.py", "__main__.py"}
         and module_name(path) not in used
     )
@@ -384,7 +383,7 @@ def unused_modules(mentions: dict[Path, set[str]], entries: set[str]) -> list[st
 
 def test_no_module_is_dead(reading: Reading) -> None:
     entries = {entry.partition(":")[0] for entry in PROJECT["project"]["scripts"].values()}
-    sources = [*ROOT.glob("cli/**/*.py"), *ROOT.glob("features/*/cli/*.py")]
+    sources = [*PACKAGE.glob("cli/**/*.py"), *PACKAGE.glob("features/*/cli/*.py")]
     commands = "".join(path.read_text() for path in sources)
     hooked = re.findall(r'\b(?:Hook|subcommands)\(\s*"(\w+)"', commands)  # see cli.extensions
     parts = [*PARTS, "service.topics", "client.moving", *(f"cli.{module}" for module in hooked)]

@@ -33,7 +33,7 @@ class Release:
     @property
     def version(self) -> int:
         """Its newest version of the protocol."""
-        return len(list(self.tree.glob("exchange/protocol/version_*.py")))
+        return len(list(self.tree.glob("outcry/exchange/protocol/version_*.py")))
 
     def build(self) -> None:
         """Compile its modules and kernel as `make setup` does, unless that was done."""

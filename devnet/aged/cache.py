@@ -44,7 +44,7 @@ SOURCES = (
     "settlement/embedded/*.py",
     "storage/**/*.py",
 )
-_PACKAGE = Path(__file__).resolve().parents[2]
+_PACKAGE = Path(__file__).parents[2]  # not resolved: in a checkout, `devnet` is a link
 _NAME_DIGITS = 16
 
 

@@ -16,7 +16,7 @@ from tests.project.test_dependencies import in_turn
 
 LISTED = [
     line
-    for line in (ROOT / "client" / "requirements.txt").read_text().splitlines()
+    for line in (ROOT / "outcry" / "client" / "requirements.txt").read_text().splitlines()
     if not line.startswith("#")
 ]
 STEP_TIMEOUT_S = 60

@@ -2,9 +2,9 @@
 
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+PACKAGE = Path(__file__).resolve().parents[2] / "outcry"
 PATTERNS = (
     "exchange/**/*.py",
     *(f"features/*/{part}{rest}.py" for part in ("types", "rules") for rest in ("", "/*")),
 )
-FILES = {str(path.relative_to(ROOT)): path for each in PATTERNS for path in ROOT.glob(each)}
+FILES = {str(path.relative_to(PACKAGE)): path for each in PATTERNS for path in PACKAGE.glob(each)}

@@ -52,7 +52,7 @@ def histories() -> list[str]:
 def package(tmp_path: Path) -> Path:
     """A copy of the rooms that are compiled, and something in the place of a compiled engine."""
     for room in PACKAGES:
-        shutil.copytree(ROOT / room, tmp_path / room)
+        shutil.copytree(ROOT / "outcry" / room, tmp_path / room)
     folder = tmp_path / FOLDER / digest_of_sources(tmp_path)
     folder.mkdir(parents=True)
     (folder / (ENGINE + EXTENSION_SUFFIXES[0])).touch()

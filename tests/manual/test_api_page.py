@@ -82,7 +82,7 @@ def test_an_event_of_an_account_has_a_row_with_its_fields(name: str) -> None:
 
 
 def test_every_variable_has_a_row() -> None:
-    paths = [path for package in PACKAGES for path in (ROOT / package).rglob("*.py")]
+    paths = [path for package in PACKAGES for path in (ROOT / "outcry" / package).rglob("*.py")]
     known = {name for path in paths for name in re.findall(r"OUTCRY_[A-Z_]+", path.read_text())}
     assert len(known) > 5
     assert {name for name in rows("The command in scripts") if name.startswith("OUTCRY")} == known

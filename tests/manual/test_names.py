@@ -10,13 +10,14 @@ import outcry.client
 from outcry.node.api.application import ROUTES
 from outcry.node.config import Config
 from tests.manual.pages import GENERATED, PAGES, prose
-from tests.test_tidy import FILES, PACKAGES, PRODUCT, ROOT
+from tests.test_tidy import FILES, PACKAGE, PACKAGES, ROOT, SHIPPED_PYTHON
 
+FOLDERS = {"outcry": PACKAGE} | {name: PACKAGE / name for name in PACKAGES}
 ERRORS = PAGES["docs/reference/errors.md"]
 CODES = set(re.findall(r"^\| `(E\d{3})` `", ERRORS, re.MULTILINE))
 VARIABLES = {
     name
-    for path in (*PRODUCT, "scripts/page")
+    for path in (*SHIPPED_PYTHON, "scripts/page")
     for name in re.findall(r"OUTCRY_[A-Z_]+", (ROOT / path).read_text())
 } | {
     "OUTCRY_CI_MINUTES",
@@ -47,7 +48,7 @@ def gone(page: str) -> list[str]:
         if setting not in SECTIONS.get(section, ()):
             found.append(f"[{section}] {setting}")
     for file in re.findall(r"`((?:\w+/)+\w+\.(?:py|vy|json|toml|yml))`", text):
-        if file.split("/")[0] in PACKAGES and Path(file) not in FILES:
+        if file.split("/")[0] in FOLDERS and Path(file) not in FILES:
             found.append(file)
     found += [name for name in re.findall(r"`(\w+(?:\.\w+)+)`", text) if not is_module(name)]
     return found
@@ -56,11 +57,11 @@ def gone(page: str) -> list[str]:
 def is_module(name: str) -> bool:
     """Whether a dotted name that begins with a package is a module, or something that one has."""
     package, *inside = name.split(".")
-    if package not in PACKAGES or inside[-1] in ("py", "db", "json", "toml", "md", "yml", "yaml"):
+    if package not in FOLDERS or inside[-1] in ("py", "db", "json", "toml", "md", "yml", "yaml"):
         return True  # not a name of ours
     if package == "outcry" and inside[0] in outcry.client.__all__:
         return True
-    place = ROOT / package
+    place = FOLDERS[package]
     for part in inside:
         if (place / part).is_dir() or (place / f"{part}.py").exists():
             place = place / part

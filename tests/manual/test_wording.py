@@ -10,7 +10,7 @@ from typer.main import get_command
 from outcry.cli.main import app
 from tests.manual.pages import PAGES, prose
 from tests.manual.wording import habits
-from tests.test_tidy import PACKAGES, PRODUCT, ROOT, nodes
+from tests.test_tidy import PACKAGE, PRODUCT, nodes
 
 pytestmark = pytest.mark.lint
 
@@ -56,10 +56,10 @@ def test_every_help_text_reads_easily():
     assert [(name, found) for name, text in helps(get_command(app)) for found in habits(text)] == []
 
 
-@pytest.mark.parametrize("package", sorted(set(PACKAGES)))
+@pytest.mark.parametrize("package", sorted({path.parts[0] for path in PRODUCT}))
 def test_every_message_of_a_package_reads_easily(package):
     paths = [path for path in PRODUCT if path.parts[0] == package]
-    sentences = [(path, text) for path in paths for text in messages((ROOT / path).read_text())]
+    sentences = [(path, text) for path in paths for text in messages((PACKAGE / path).read_text())]
     assert [(str(path), found) for path, text in sentences for found in habits(text)] == []
 
 

@@ -14,7 +14,9 @@ PRIVATE = {"notes", "lending", "loan"}
 
 
 def test_every_place_of_the_holdings_has_a_planner():
-    sources = " ".join(path.read_text() for pattern in SOURCES for path in ROOT.glob(pattern))
+    sources = " ".join(
+        path.read_text() for pattern in SOURCES for path in ROOT.glob(f"outcry/{pattern}")
+    )
     places = set(re.findall(r'\bHolding\(\s*"(\w+)"', sources)) | PRIVATE
     assert places == {place for planner in planners() for place in planner.places}
 

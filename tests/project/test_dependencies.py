@@ -18,7 +18,7 @@ pytestmark = pytest.mark.lint
 ROOT = Path(__file__).resolve().parents[2]
 PAGE = (ROOT / "docs" / "dependencies.md").read_text()
 PYPROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())
-PACKAGES = [*PYPROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"], "outcry"]
+SHIPPED = PYPROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["only-include"]
 EXTRAS = PYPROJECT["project"]["optional-dependencies"]
 FOR_USERS = [line for extra in ("credentials", "dask", "plot", "solana") for line in EXTRAS[extra]]
 NPM_LOCK = json.loads((ROOT / "web" / "package-lock.json").read_text())["packages"]
@@ -111,7 +111,7 @@ def test_the_lock_of_the_trading_page_has_hashes_and_no_addresses() -> None:
 
 def test_every_shipped_dependency_is_imported_by_the_product() -> None:
     modules: set[str] = set()
-    for package in PACKAGES:
+    for package in SHIPPED:
         for path in (ROOT / package).rglob("*.py"):
             modules |= imported(path.read_text())
     if "zoneinfo" in modules:  # which imports it if the system has no time zones

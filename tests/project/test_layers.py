@@ -4,7 +4,6 @@ import ast
 import re
 import subprocess
 import sys
-import tomllib
 from graphlib import TopologicalSorter
 from pathlib import Path
 from typing import get_args
@@ -14,13 +13,11 @@ import pytest
 from importlinter.cli import lint_imports
 
 from outcry import features
-from tests.test_tidy import PRODUCT
+from tests.test_tidy import PACKAGE, PACKAGES, PRODUCT, ROOT
 
 pytestmark = pytest.mark.lint
 
-ROOT = Path(__file__).resolve().parents[2]
 PYPROJECT = ROOT / "pyproject.toml"
-WHEEL = tomllib.loads(PYPROJECT.read_text())["tool"]["hatch"]["build"]["targets"]["wheel"]
 
 
 def test_packages_import_only_downwards(
@@ -36,7 +33,7 @@ def lint_skeleton(folder: Path, extra: dict[str, str]) -> subprocess.CompletedPr
     (folder / "outcry").mkdir()
     (folder / "outcry" / "__init__.py").touch()
     (folder / "outcry" / "talk.py").write_text(extra.get("talk", ""))
-    for package in WHEEL["sources"]:
+    for package in PACKAGES:
         (folder / "outcry" / package).mkdir()
         (folder / "outcry" / package / "__init__.py").write_text(extra.get(package, ""))
     sample = folder / "outcry" / "features" / "sample"
@@ -111,7 +108,7 @@ def test_the_core_imports_no_further_feature() -> None:
     found = []
     for path in PRODUCT:
         if not str(path).startswith(allowed):
-            source = (ROOT / path).read_text()
+            source = (PACKAGE / path).read_text()
             names = re.findall(r"^ *(?:from|import) outcry\.features\.(\w+)", source, re.M)
             if names:
                 found.append(" ".join([str(path), *sorted(set(names))]))
@@ -133,13 +130,13 @@ def test_the_sdk_has_no_import_cycle() -> None:
 
 
 def test_the_list_of_features_has_every_folder() -> None:
-    folders = {path.parent.name for path in ROOT.glob("features/*/__init__.py")}
+    folders = {path.parent.name for path in PACKAGE.glob("features/*/__init__.py")}
     assert sorted(features.NAMES) == sorted(folders)
 
 
 @pytest.mark.parametrize("name", features.NAMES)
 def test_a_features_package_has_only_a_docstring_and_its_requirements(name: str) -> None:
     """Every layer loads it."""
-    docstring, *rest = ast.parse((ROOT / "features" / name / "__init__.py").read_text()).body
+    docstring, *rest = ast.parse((PACKAGE / "features" / name / "__init__.py").read_text()).body
     assert isinstance(docstring.value, ast.Constant)
     assert re.fullmatch(r"(REQUIRES = \([\w', ]+\))?", "".join(map(ast.unparse, rest)))

@@ -3,14 +3,13 @@
 import ast
 import importlib
 import re
-import tomllib
 from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[2]
-WHEEL = tomllib.loads((ROOT / "pyproject.toml").read_text())["tool"]["hatch"]["build"]["targets"]
-PACKAGES = ["outcry", *(f"outcry.{name}" for name in WHEEL["wheel"]["sources"])]
+from tests import test_tidy
+
+PACKAGES = ["outcry", *(f"outcry.{name}" for name in test_tidy.PACKAGES)]
 
 
 def imported_for_type_checkers(package):

@@ -15,12 +15,11 @@ from packaging.requirements import Requirement
 
 from outcry.node.api.page import installed_page
 from tests.project.test_lock import locked
+from tests.test_tidy import PACKAGE, PACKAGES, ROOT
 
 pytestmark = pytest.mark.process
 
-ROOT = Path(__file__).resolve().parents[2]
 PYPROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())
-PACKAGES: dict[str, str] = PYPROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"]
 STEP_TIMEOUT_S = 600
 SHIPPED = {".py", ".pyi", ".json", ".vy", ".typed", ".toml", ".sql", ".hex", ".c", ".h", ".inc"}
 OFFLINE = {"npm_config_offline": "true"}  # as on a machine that reaches no registry
@@ -85,9 +84,9 @@ def test_the_wheel_holds_the_packages_and_nothing_else(contents: set[str]) -> No
 
 def test_the_wheel_holds_every_file_that_a_package_needs(contents: set[str]) -> None:
     needed = {
-        f"outcry/{path.relative_to(ROOT)}"
+        str(path.relative_to(ROOT))
         for package in PACKAGES
-        for path in (ROOT / package).rglob("*")
+        for path in (PACKAGE / package).rglob("*")
         if path.suffix in SHIPPED and path.is_file()
     }
     assert needed - contents == set()
@@ -148,7 +147,7 @@ def test_the_wheel_has_the_page_of_the_checkout(environment: Path) -> None:
 def test_every_package_comes_from_the_wheel_alone(environment: Path) -> None:
     program = (
         "import importlib, importlib.util, json, sys\n"
-        f"names = ['outcry', *(f'outcry.{{package}}' for package in {list(PACKAGES)!r})]\n"
+        f"names = ['outcry', *(f'outcry.{{package}}' for package in {PACKAGES!r})]\n"
         "packages = {name: importlib.import_module(name).__file__ for name in names}\n"
         f"print(json.dumps({{'packages': packages, 'seen': {str(ROOT)!r} in sys.path}}))\n"
     )

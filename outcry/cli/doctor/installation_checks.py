@@ -72,5 +72,5 @@ def _check_page() -> Iterator[Finding]:
 
 
 def _repair() -> str:
-    is_checkout = (compiled.PACKAGE / "primitives").is_symlink()
+    is_checkout = (compiled.PACKAGE / "node").is_symlink()
     return "run make setup" if is_checkout else install_advice()

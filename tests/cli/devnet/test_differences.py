@@ -19,7 +19,7 @@ from outcry.primitives.text import document
 from outcry.settlement import dev_key
 from outcry.settlement.deploying.inspection import inspect
 from outcry.settlement.evm import local_chain
-from tests.test_tidy import ROOT
+from tests.test_tidy import ROOT, SHIPPED_PYTHON
 
 PAGE = (ROOT / "docs/operations/devnet.md").read_text()
 OF_EACH_DEPLOYMENT = {"time_ms", "vault", "vault_block"}
@@ -151,11 +151,7 @@ def test_the_genesis_and_the_vault_differ_only_as_listed(outcry, tmp_path):
 
 @pytest.mark.lint
 def test_each_module_that_asks_for_a_development_chain_is_listed():
-    packages = [ROOT / link.name for link in (ROOT / "outcry").iterdir() if link.is_symlink()]
     asking = {
-        path.relative_to(ROOT).as_posix()
-        for package in packages
-        for path in package.rglob("*.py")
-        if "in DEVELOPMENT_CHAINS" in path.read_text()
+        str(path) for path in SHIPPED_PYTHON if "in DEVELOPMENT_CHAINS" in (ROOT / path).read_text()
     }
     assert asking == set(re.findall(r"\(\.\./\.\./(.*?)\)", section("Development chains")))

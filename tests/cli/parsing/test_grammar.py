@@ -11,7 +11,7 @@ from tests.test_tidy import FILES, ROOT
 
 VISIBLE = {path: command for path, command in COMMANDS.items() if not command.hidden}
 # These tell of earlier releases, or have the options of other programs.
-EXEMPT = ("tests/", "benchmarks/", "scripts/", "CHANGELOG.md", "cli/parsing/spellings.py")
+EXEMPT = ("tests/", "benchmarks/", "scripts/", "CHANGELOG.md", "outcry/cli/parsing/spellings.py")
 EXEMPT += ("docs/reference/commands.md", "docs/internals/soak.md")
 
 

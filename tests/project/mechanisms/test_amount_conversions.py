@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from tests.test_tidy import PRODUCT, ROOT
+from tests.test_tidy import PACKAGE, PRODUCT
 
 pytestmark = pytest.mark.lint
 
@@ -17,7 +17,7 @@ ALLOWED = [
 
 
 def test_amounts_are_converted_in_one_place():
-    found = [str(path) for path in PRODUCT if CONVERSION.search((ROOT / path).read_text())]
+    found = [str(path) for path in PRODUCT if CONVERSION.search((PACKAGE / path).read_text())]
     assert found == ALLOWED, "use format_units, parse_units or to_tokens"
 
 

@@ -1,14 +1,13 @@
 """Only the package `evm` decides when to retry an endpoint, and how to page through logs."""
 
 import re
-import subprocess
-from pathlib import Path
 
 import pytest
 
+from tests.test_tidy import PACKAGE, PRODUCT
+
 pytestmark = pytest.mark.lint
 
-ROOT = Path(__file__).resolve().parents[3]
 EXIT_KIT = "cli/exits/exit_chain.py"  # must run with nothing but Python
 SERVER = "settlement/embedded/"
 TRANSPORTS = "settlement/endpoints.py", "client/evm/rpc.py"
@@ -40,10 +39,9 @@ def bypassed(path, source):
 
 
 def test_no_module_has_its_own_client_or_log_loop():
-    listing = ["git", "ls-files", "*.py", ":!tests", ":!benchmarks", ":!docs", ":!scripts"]
-    paths = subprocess.check_output(listing, cwd=ROOT, text=True).splitlines()
+    paths = [path.as_posix() for path in PRODUCT]
     assert set(TRANSPORTS) <= set(paths)
-    found = {path: bypassed(path, (ROOT / path).read_text()) for path in paths}
+    found = {path: bypassed(path, (PACKAGE / path).read_text()) for path in paths}
     assert {path: use for path, use in found.items() if use} == {}
 
 

@@ -7,7 +7,7 @@ from importlib import import_module
 import pytest
 
 from outcry import features
-from tests.test_tidy import PRODUCT, ROOT, mentioned
+from tests.test_tidy import PACKAGE, PRODUCT, mentioned
 
 pytestmark = pytest.mark.lint
 
@@ -20,7 +20,9 @@ REQUIRES = {
 def features_imported_by(feature):
     parts = [("features", feature, "types"), ("features", feature, "rules")]
     paths = [path for path in PRODUCT if path.with_suffix("").parts[:3] in parts]
-    modules = {name for path in paths for name in mentioned(path, (ROOT / path).read_text())}
+    modules = {
+        name for path in paths for name in mentioned("outcry" / path, (PACKAGE / path).read_text())
+    }
     return {name.split(".")[2] for name in modules if name.startswith("outcry.features.")}
 
 
@@ -37,5 +39,5 @@ def test_the_dependencies_have_no_cycle():
 
 def test_the_source_of_events_without_a_transaction_is_defined_once():
     definition = re.compile(r"^_?NO_SOURCE\b", re.MULTILINE)
-    found = [str(path) for path in PRODUCT if definition.search((ROOT / path).read_text())]
+    found = [str(path) for path in PRODUCT if definition.search((PACKAGE / path).read_text())]
     assert found == ["exchange/types/events/base.py"]

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from tests.test_tidy import PRODUCT, ROOT
+from tests.test_tidy import PACKAGE, PRODUCT
 
 pytestmark = pytest.mark.lint
 
@@ -18,7 +18,7 @@ def is_copy(text):
 
 def test_no_poller_keeps_a_schedule_of_its_own():
     paths = [path for path in PRODUCT if path.parts[0] != "evm"]
-    assert [str(path) for path in paths if is_copy((ROOT / path).read_text())] == []
+    assert [str(path) for path in paths if is_copy((PACKAGE / path).read_text())] == []
 
 
 def test_a_copy_is_found():

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.test_tidy import PRODUCT, ROOT
+from tests.test_tidy import PACKAGE, PRODUCT
 
 pytestmark = pytest.mark.lint
 
@@ -20,7 +20,7 @@ def help_texts(source: str) -> set[str]:
 
 
 def commands_of(feature: str) -> str:
-    return "".join(path.read_text() for path in ROOT.glob(f"features/{feature}/cli/**/*.py"))
+    return "".join(path.read_text() for path in PACKAGE.glob(f"features/{feature}/cli/**/*.py"))
 
 
 def test_proven_states_have_one_folder() -> None:

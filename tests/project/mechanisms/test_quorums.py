@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from tests.test_tidy import PRODUCT, ROOT
+from tests.test_tidy import PACKAGE, PRODUCT
 
 pytestmark = pytest.mark.lint
 
@@ -13,7 +13,7 @@ TWO_THIRDS = re.compile(r"\b3 \* .* [<>]=? 2 \* |\* 3 [<>]=? .* \* 2\b|(\b2 \* .
 
 def test_a_quorum_is_computed_in_one_place():
     paths = [path for path in PRODUCT if path.parts[0] in ("exchange", "features", "node")]
-    found = [str(path) for path in paths if TWO_THIRDS.search((ROOT / path).read_text())]
+    found = [str(path) for path in paths if TWO_THIRDS.search((PACKAGE / path).read_text())]
     assert found == ["exchange/governance/quorum.py"]
 
 

@@ -2,16 +2,14 @@
 
 import ast
 import re
-from pathlib import Path
 
 import pytest
 
 from outcry.node.tables import feature_tables
-from tests.test_tidy import PRODUCT
+from tests.test_tidy import PACKAGE, PRODUCT
 
 pytestmark = pytest.mark.lint
 
-ROOT = Path(__file__).resolve().parents[3]
 # A feature's table does not belong here: declare it in features/NAME/service/tables.py.
 CORE_TABLES = """
     blocks candles changes chat entries flows given groups heights holds keys marks network
@@ -42,12 +40,12 @@ def opens_without_tables(source):
 
 
 def test_storage_has_no_table_of_a_feature():
-    found = {path: foreign_tables(path.read_text()) for path in ROOT.glob("storage/**/*.py")}
+    found = {path: foreign_tables(path.read_text()) for path in PACKAGE.glob("storage/**/*.py")}
     assert {path: names for path, names in found.items() if names} == {}
 
 
 def test_every_program_opens_an_index_with_the_tables_of_features():
-    assert [path for path in PRODUCT if opens_without_tables((ROOT / path).read_text())] == []
+    assert [path for path in PRODUCT if opens_without_tables((PACKAGE / path).read_text())] == []
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from tests.test_tidy import PRODUCT, ROOT
+from tests.test_tidy import PACKAGE, PRODUCT
 
 pytestmark = pytest.mark.lint
 
@@ -17,7 +17,7 @@ FEE_BUMP = re.compile(r"\bREPLACEMENT_PERCENT\b")
 
 def uses(pattern):
     """One path for each match in the product."""
-    texts = {path.as_posix(): (ROOT / path).read_text() for path in PRODUCT}
+    texts = {path.as_posix(): (PACKAGE / path).read_text() for path in PRODUCT}
     return sorted(path for path, text in texts.items() for _ in pattern.finditer(text))
 
 

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from tests.test_tidy import PRODUCT, ROOT
+from tests.test_tidy import PACKAGE, PRODUCT
 
 pytestmark = pytest.mark.lint
 
@@ -19,7 +19,7 @@ STORE = "client/store.py"
 
 
 def matching(pattern, paths=PRODUCT):
-    return {str(path) for path in paths if pattern.search((ROOT / path).read_text())} - {STORE}
+    return {str(path) for path in paths if pattern.search((PACKAGE / path).read_text())} - {STORE}
 
 
 def test_only_the_store_names_records_beside_a_wallet():

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from tests.test_tidy import PRODUCT, ROOT
+from tests.test_tidy import PACKAGE, PRODUCT
 
 pytestmark = pytest.mark.lint
 
@@ -18,7 +18,7 @@ ALLOWED = {
 
 def test_no_other_module_uses_the_pipes_of_a_worker() -> None:
     assert {
-        str(path) for path in PRODUCT if USES_PIPES.search((ROOT / path).read_text())
+        str(path) for path in PRODUCT if USES_PIPES.search((PACKAGE / path).read_text())
     } == ALLOWED
 
 

@@ -11,7 +11,7 @@ from outcry.routing.contracts.deployment import create2_address
 from outcry.settlement.compile import compiler_output
 
 ROOT = Path(__file__).parents[3]
-FOLDER = ROOT / "routing" / "contracts"
+FOLDER = ROOT / "outcry" / "routing" / "contracts"
 NAMES = sorted(source.stem for source in FOLDER.glob("[A-Z]*.vy"))
 
 
@@ -24,7 +24,7 @@ def test_an_artifact_is_its_source_compiled(name):
 
 @pytest.mark.long
 def test_the_code_for_many_reads_is_its_source_compiled():
-    output = compiler_output(ROOT / "evm" / "Multicall.vy", "bytecode_runtime")
+    output = compiler_output(ROOT / "outcry" / "evm" / "Multicall.vy", "bytecode_runtime")
     assert [reader_code()] == [*output.values()], "run scripts/routing_contracts.py"
 
 
