@@ -41,7 +41,7 @@ STAGES = {
     "HTTP and WebSocket": ("outcry/node/api/", "anycorn/", "starlette/"),
     "connections of validators": ("outcry/p2p/", "libp2p/"),
     "signatures": ("outcry/primitives/ed25519.py",),
-    "seals": ("outcry/primitives/sealing/", "outcry/node/orders/unsealing.py"),
+    "seals": ("outcry/primitives/sealing/", "outcry/node/orders/unsealing/unsealing.py"),
     "between processes": (
         "outcry/node/ipc/",
         "outcry/node/worker_pool.py",

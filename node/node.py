@@ -43,8 +43,8 @@ from outcry.node.genesis.document import agreement
 from outcry.node.history.service import IndexerService
 from outcry.node.keys import NodeKeys
 from outcry.node.listener import Listener
-from outcry.node.orders.groups import Groups
-from outcry.node.orders.status import recorded_status
+from outcry.node.orders.mempool.status import recorded_status
+from outcry.node.orders.unsealing.groups import Groups
 from outcry.node.rest import Waker, block_time_now
 from outcry.node.service import S, Service, service_types
 from outcry.node.settlement.bridge import open_bridge

@@ -30,12 +30,12 @@ from outcry.node.agreement.recovery import recover_replica, split_executed
 from outcry.node.agreement.resources import Resources
 from outcry.node.faults import NotReady
 from outcry.node.genesis.document import agreement
+from outcry.node.orders.admission.intake import Intake
 from outcry.node.orders.admission_state import AdmissionState, Checks
-from outcry.node.orders.batches import Batches
-from outcry.node.orders.intake import Intake
-from outcry.node.orders.mempool import Mempool
-from outcry.node.orders.status import held_status
-from outcry.node.orders.unsealing import Unsealing
+from outcry.node.orders.mempool.batches import Batches
+from outcry.node.orders.mempool.mempool import Mempool
+from outcry.node.orders.mempool.status import held_status
+from outcry.node.orders.unsealing.unsealing import Unsealing
 from outcry.node.sync.push.receiver import BundleReceiver
 from outcry.node.sync.push.sender import BundleSender
 from outcry.node.sync.push.tree import Tree, TreeNode

@@ -12,7 +12,7 @@ from outcry.node.agreement.resources import Resources, open_resources
 from outcry.node.config import Config
 from outcry.node.keys import NodeKeys
 from outcry.node.orders.admission_state import Checks, LocalState
-from outcry.node.orders.batches import Batches
+from outcry.node.orders.mempool.batches import Batches
 from outcry.storage import IndexView
 
 

@@ -10,8 +10,8 @@ import trio
 from outcry.consensus import Received
 from outcry.node.agreement.driver import Driver
 from outcry.node.agreement.interface import ExecutionInterface
-from outcry.node.orders.intake import Intake
-from outcry.node.orders.unsealing import Unsealing
+from outcry.node.orders.admission.intake import Intake
+from outcry.node.orders.unsealing.unsealing import Unsealing
 from outcry.node.sync.wire import NodeKind
 from outcry.node.telemetry.repetition import Repeated
 from outcry.p2p import Network, PeerFrame

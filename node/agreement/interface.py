@@ -14,7 +14,7 @@ from outcry.exchange import Admitted, Exchange, Refused
 from outcry.exchange.types.receipt import Receipt
 from outcry.node.ipc.channel import droppable
 from outcry.node.orders.admission_state import Checks
-from outcry.node.orders.batches import BatchSource
+from outcry.node.orders.mempool.batches import BatchSource
 from outcry.node.sync.push.tree import TreeNode
 from outcry.node.sync.wire import RollupSignature
 from outcry.p2p import GossipMessage, PeerStatus

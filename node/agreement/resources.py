@@ -12,7 +12,7 @@ from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.agreement.flush import ROLLUP_KIND
 from outcry.node.config import Config, parse_networks, split_listen
 from outcry.node.keys import NodeKeys, take_unused_note
-from outcry.node.orders.workers import Workers, open_workers
+from outcry.node.orders.admission.workers import Workers, open_workers
 from outcry.node.sync.wire import KINDS
 from outcry.node.telemetry import migrations
 from outcry.p2p import Limits, Network, NetworkConfig, open_network

@@ -22,7 +22,7 @@ from outcry.node.audit.replay import check_order, read_archive
 from outcry.node.execution.batch import Batch
 from outcry.node.execution.contents import sealed_in, verified_openings
 from outcry.node.genesis.document import agreement
-from outcry.node.orders.groups import Groups
+from outcry.node.orders.unsealing.groups import Groups
 from outcry.node.validators.beacon import Seed, Seeds
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.sealing import BadOpening

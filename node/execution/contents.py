@@ -3,8 +3,8 @@
 from collections.abc import Iterable, Mapping, Sequence
 
 from outcry.exchange import Admitted, Refused, SealedEnvelope, Void, judge, unsealed
-from outcry.node.orders.groups import Groups, Locked
-from outcry.node.orders.mempool import Mempool
+from outcry.node.orders.mempool.mempool import Mempool
+from outcry.node.orders.unsealing.groups import Groups, Locked
 from outcry.node.validators.beacon import Seed
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.sealing import BadOpening, BadSeal, Opening, verify_opening

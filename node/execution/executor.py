@@ -54,7 +54,7 @@ from outcry.node.execution.rehearsal import is_failure_of_block, rehearse
 from outcry.node.execution.state import State
 from outcry.node.execution.upgrading import KNOWN, check_known, starts_mark
 from outcry.node.faults import BlockFailed, StorageMismatch
-from outcry.node.orders.groups import Groups
+from outcry.node.orders.unsealing.groups import Groups
 from outcry.node.supervision import Containing
 from outcry.node.telemetry.repetition import Repeated
 from outcry.node.validators.beacon import Seed

@@ -1,6 +1,6 @@
 """Executes what was agreed: committed blocks in order, through the exchange, into storage.
 
-Blocks come from `node.orders.batches` with their envelopes, which are open by then. The proofs of
+Blocks come from `node.orders.mempool` with their envelopes, which are open by then. The proofs of
 private payments in them are checked away from the event loop. After execution the block, its batch
 and all that it did are recorded by a thread, while the next blocks are executed; those then share
 one transaction. Only after that do subscribers hear of a block, and are its state root and its
@@ -28,8 +28,8 @@ from outcry.node.execution.recent_blocks import Checkpointed, RecentBlocks
 from outcry.node.execution.state import State
 from outcry.node.execution.upgrading import ProtocolStatistics, statistics_of, warn_of_unknown
 from outcry.node.execution.write_queue import WriteQueue
-from outcry.node.orders.batches import BatchSource, ReadyBatch
-from outcry.node.orders.groups import Groups
+from outcry.node.orders.mempool.batches import BatchSource, ReadyBatch
+from outcry.node.orders.unsealing.groups import Groups
 from outcry.node.supervision import Supervisor
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.protocol_versions import OPERATOR_ADVICE, describe_faults

@@ -21,8 +21,8 @@ from outcry.consensus.sequencer import Circle
 from outcry.exchange import Admitted, Refused, SealedEnvelope, claimed
 from outcry.node.execution.ledger import UNRECORDED_BLOCKS_MAX
 from outcry.node.ipc.channel import Channel
-from outcry.node.orders.batches import BatchSource, ReadyBatch
-from outcry.node.orders.groups import Groups
+from outcry.node.orders.mempool.batches import BatchSource, ReadyBatch
+from outcry.node.orders.unsealing.groups import Groups
 from outcry.node.validators.beacon import Seeds
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.sealing import Opening

@@ -30,7 +30,7 @@ from outcry.node.ipc.child import ChildInterface, ParentInterface, run_child
 from outcry.node.ipc.network import RemoteNetwork
 from outcry.node.keys import NodeKeys
 from outcry.node.orders.admission_state import Checks, Prechecked, StateUpdates
-from outcry.node.orders.batches import BatchSource
+from outcry.node.orders.mempool.batches import BatchSource
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.runtime.ticks import next_tick
 

@@ -1,1 +1,5 @@
-"""Envelopes on their way: from clients and peers to the place where they are opened."""
+"""Envelopes on their way: from clients and peers to the place where they are opened.
+
+`admission` checks them, as far as `backpressure` finds room. They wait in the `mempool` until a
+block orders them, and `unsealing` opens them. Each of these imports only those named after it.
+"""

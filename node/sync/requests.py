@@ -20,7 +20,7 @@ from outcry.node.agreement.driver import Driver
 from outcry.node.agreement.members import Members
 from outcry.node.execution.batch import Batch, decode_batch
 from outcry.node.faults import HistoryPruned
-from outcry.node.orders.unsealing import Unsealing
+from outcry.node.orders.unsealing.unsealing import Unsealing
 from outcry.node.sync.push.buffer import PushedBatches
 from outcry.node.sync.wire import (
     ENVELOPES_WANTED_ITEMS_MAX,

@@ -8,8 +8,8 @@ from outcry.consensus import Replica, decode_block
 from outcry.node.agreement.members import Members
 from outcry.node.execution.recording import stored_wires
 from outcry.node.faults import HistoryPruned
-from outcry.node.orders.mempool import Mempool
-from outcry.node.orders.unsealing import Unsealing
+from outcry.node.orders.mempool.mempool import Mempool
+from outcry.node.orders.unsealing.unsealing import Unsealing
 from outcry.node.sync.wire import (
     CHAIN_BLOCKS_ITEMS_MAX,
     CHAIN_BYTES_MAX,

@@ -41,7 +41,7 @@ CONSTANTS = {
     "node.api.routes.activity.FILLS_ITEMS_MAX": 8,
     "node.api.routes.signed_states.STATES_ITEMS_MAX": 1,
     "node.history.service.BUSY_ROWS": 10**9,  # another process would have the usual constants
-    "node.orders.mempool.EXECUTED_HEIGHTS_MAX": 30,
+    "node.orders.mempool.mempool.EXECUTED_HEIGHTS_MAX": 30,
     "node.risk.assessment.DAYS_MAX": 2,
     "node.risk.past.PAGE_ROWS": 4,
     "node.sync.snapshots.history.KEY_CHANGES_ITEMS_MAX": 2,
@@ -58,7 +58,7 @@ CONSTANTS = {
 DEADLINES = {
     "features.marketplace.service.store.QUERY_MS_MAX": 1_000 * WAIT_S,
     "node.history.service.QUERY_WAIT_S_MAX": WAIT_S,
-    "node.orders.status.LOOKUP_WAIT_S_MAX": WAIT_S,
+    "node.orders.mempool.status.LOOKUP_WAIT_S_MAX": WAIT_S,
     "node.sync.snapshots.maker.NICENESS": 0,
     "storage.history.database.QUERY_MS_MAX": 1_000 * WAIT_S,
     "storage.view.QUERY_MS_MAX": 1_000 * WAIT_S,

@@ -37,6 +37,6 @@ def test_nothing_sampled_is_an_empty_picture():
 
 def test_a_stack_begins_with_the_program_of_its_own_process():
     node = 'process 7:"python -m outcry.node config.toml"'
-    worker = 'process 9:"python -m outcry.node.orders.worker"'
+    worker = 'process 9:"python -m outcry.node.orders.admission.worker"'
     stacks = read_stacks(f"{node};{RUN} 2\n{node};{worker};{VERIFY} 1\n{node} 5\n")
-    assert stacks == {("outcry.node", RUN): 2, ("outcry.node.orders.worker", VERIFY): 1}
+    assert stacks == {("outcry.node", RUN): 2, ("outcry.node.orders.admission.worker", VERIFY): 1}

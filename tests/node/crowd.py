@@ -4,8 +4,8 @@ from collections.abc import Mapping, Sequence
 from typing import Any, cast
 
 from outcry.node.keys import NodeKeys
-from outcry.node.orders.groups import Locked
-from outcry.node.orders.unsealing import Unsealing
+from outcry.node.orders.unsealing.groups import Locked
+from outcry.node.orders.unsealing.unsealing import Unsealing
 from outcry.node.sync.wire import NodeKind
 
 

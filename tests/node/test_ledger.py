@@ -34,8 +34,8 @@ from outcry.node.execution.upgrading import KNOWN
 from outcry.node.faults import BlockFailed, StorageMismatch, VersionUnknown
 from outcry.node.genesis.document import agreement
 from outcry.node.keys import create_keys
-from outcry.node.orders.batches import Batches
-from outcry.node.orders.mempool import Mempool
+from outcry.node.orders.mempool.batches import Batches
+from outcry.node.orders.mempool.mempool import Mempool
 from outcry.node.tables import feature_tables
 from outcry.primitives import codec
 from outcry.primitives.ipfs import dagcbor

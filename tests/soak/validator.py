@@ -23,7 +23,7 @@ SNAPSHOT, OTHER = "snapshot writer", "other"
 WORKERS = {
     "outcry.node.history.worker": "indexer",
     "outcry.node.api.sockets.worker": "stream worker",
-    "outcry.node.orders.worker": "admission worker",
+    "outcry.node.orders.admission.worker": "admission worker",
 }
 
 

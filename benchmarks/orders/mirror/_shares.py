@@ -6,7 +6,7 @@ from functools import cache
 from outcry.exchange import SealedEnvelope, claimed
 from outcry.exchange.types.network import NetworkGenesis, group_of
 from outcry.node.keys import NodeKeys
-from outcry.node.orders.groups import Locked
+from outcry.node.orders.unsealing.groups import Locked
 from outcry.primitives.sealing import agree, open_box_by
 
 

@@ -16,8 +16,8 @@ import msgspec
 import structlog
 import trio
 
-from outcry.node.orders.forecast import WAIT_MS_MAX
-from outcry.node.orders.mempool import PUSHED_ITEMS_MAX
+from outcry.node.orders.backpressure.forecast import WAIT_MS_MAX
+from outcry.node.orders.mempool.mempool import PUSHED_ITEMS_MAX
 from outcry.node.sync.wire import unpack
 from outcry.node.telemetry.repetition import Repeated
 

@@ -1,7 +1,7 @@
 """Where envelopes enter a node: from clients, from other validators, from gossip, by fetching.
 
-Of clients a node takes no more than the network executes soon: `node.orders.gate`.
-Signatures are checked once, in batches (`node.orders.screening`); the mempool keeps the verdict.
+Of clients a node takes no more than the network executes soon: `node.orders.backpressure`.
+Signatures are checked once, in batches (`screening`); the mempool keeps the verdict.
 What a client sends is checked against the state too, so that nothing hopeless is spread; what
 a validator pushes was checked there, and is only checked for what everybody computes alike.
 """
@@ -31,15 +31,15 @@ from outcry.exchange.types.receipt import Receipt, sign_receipt, sign_receipts
 from outcry.node.agreement.driver import Driver
 from outcry.node.agreement.members import Members
 from outcry.node.faults import NotReady, ReceiptMissing, TooManyRequests
+from outcry.node.orders.admission.arrivals import PackedLine
+from outcry.node.orders.admission.lane import Lane
+from outcry.node.orders.admission.registering import RegistrationLimiter
+from outcry.node.orders.admission.screening import Screened, Screening
+from outcry.node.orders.admission.under_way import UnderWay
 from outcry.node.orders.admission_state import AdmissionState, Checks
-from outcry.node.orders.arrivals import PackedLine
-from outcry.node.orders.gate import Gate
-from outcry.node.orders.lane import Lane
-from outcry.node.orders.mempool import PUSHED_ITEMS_MAX, TAKEN_ITEMS_MAX, Held, Mempool
-from outcry.node.orders.registering import RegistrationLimiter
-from outcry.node.orders.screening import Screened, Screening
-from outcry.node.orders.under_way import UnderWay
-from outcry.node.orders.unsealing import Unsealing
+from outcry.node.orders.backpressure.gate import Gate
+from outcry.node.orders.mempool.mempool import PUSHED_ITEMS_MAX, TAKEN_ITEMS_MAX, Held, Mempool
+from outcry.node.orders.unsealing.unsealing import Unsealing
 from outcry.node.sync.wire import TOPIC_ENVELOPES, NodeKind, pack, unpack
 from outcry.p2p import GossipMessage, Network
 from outcry.primitives import codec

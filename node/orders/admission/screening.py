@@ -5,9 +5,9 @@ from collections.abc import Callable, Collection
 import structlog
 
 from outcry.exchange import Admitted, Unproved, claimed, screen, screen_many
-from outcry.node.orders.lane import Lane
-from outcry.node.orders.unsealing import Unsealing
-from outcry.node.orders.workers import Workers
+from outcry.node.orders.admission.lane import Lane
+from outcry.node.orders.admission.workers import Workers
+from outcry.node.orders.unsealing.unsealing import Unsealing
 from outcry.primitives import batching
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.faults import RemoteFault

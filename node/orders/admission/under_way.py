@@ -5,8 +5,8 @@ from collections import Counter
 from outcry.exchange import Admitted, SealedEnvelope
 from outcry.exchange.work.pacing import LargeEnvelopes, check_pace, is_large, is_paced
 from outcry.node.orders.admission_state import Checks
-from outcry.node.orders.gate import Gate
-from outcry.node.orders.mempool import Mempool
+from outcry.node.orders.backpressure.gate import Gate
+from outcry.node.orders.mempool.mempool import Mempool
 
 
 class UnderWay:

@@ -1,6 +1,6 @@
 """A worker's process: it checks signatures and computes the secrets of boxes for its node.
 
-The node starts it (`node.orders.workers`). For each envelope that is right it tells the secret of
+The node starts it (`workers`). For each envelope that is right it tells the secret of
 the node's box in it, `b""` if there is none. Any other one the node looks at itself, and so finds
 the fault.
 """

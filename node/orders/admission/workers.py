@@ -13,12 +13,12 @@ from contextlib import asynccontextmanager
 import trio
 
 from outcry.exchange.protocol import NEWEST
-from outcry.node.orders.worker import Setup
+from outcry.node.orders.admission.worker import Setup
 from outcry.node.worker_pool import Job, WorkerPool
 from outcry.primitives.evm.eip712 import Domain
 
 TURN_ITEMS_MAX = 64  # envelopes for one worker at a time; more are shared with the others, or wait
-ADMISSION = Job("outcry.node.orders.worker", "envelopes", TURN_ITEMS_MAX)
+ADMISSION = Job("outcry.node.orders.admission.worker", "envelopes", TURN_ITEMS_MAX)
 
 
 class Workers(WorkerPool):

@@ -1,7 +1,7 @@
 """A congestion window for each owner, for envelopes that its money covers but no fee has paid for.
 
 In a small network, a rich owner's refill can be more than the validators can do. So such work
-yields to the queueing delay, like that of `node.orders.credit`, but takes no places from others.
+yields to the queueing delay, like that of `credit`, but takes no places from others.
 """
 
 from collections.abc import Callable, Iterable
@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import Final, NamedTuple
 
 from outcry.node.faults import ShareWaits
-from outcry.node.orders.congestion import RETRY_S, TARGET_MS, Places
+from outcry.node.orders.backpressure.congestion import RETRY_S, TARGET_MS, Places
 
 INITIAL_ACTIONS: Final = 128
 WINDOW_ACTIONS_MIN: Final = 64

@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable
 from typing import Final
 
 from outcry.node.faults import NetworkBusy
-from outcry.node.orders.congestion import RETRY_S, TARGET_MS, Places
+from outcry.node.orders.backpressure.congestion import RETRY_S, TARGET_MS, Places
 
 INITIAL_ITEMS: Final = 8
 WINDOW_ITEMS_MIN: Final = 2  # so that credit never ends altogether

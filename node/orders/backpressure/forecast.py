@@ -12,7 +12,7 @@ which is what distance and the agreement take. The estimate moves gradually, unl
 wait already than the measured rate executes in time: then that rate counts at once.
 """
 
-from outcry.node.orders.congestion import TARGET_MS
+from outcry.node.orders.backpressure.congestion import TARGET_MS
 
 WAIT_MS_MAX = 2_000  # an envelope that would wait longer is refused with E497
 BUSY_MS = WAIT_MS_MAX // 2  # if envelopes waited so long for others, the network does what it can

@@ -26,11 +26,11 @@ from outcry.exchange.envelope import ENVELOPE_BYTES_MAX, Transaction
 from outcry.exchange.work.pacing import Pace, expected_actions, is_large
 from outcry.node.faults import NetworkBusy, ShareWaits
 from outcry.node.orders.admission_state import NOBODY, AdmissionState
-from outcry.node.orders.backlog import Backlog
-from outcry.node.orders.cover import OwnerWindows
-from outcry.node.orders.credit import CreditWindow
-from outcry.node.orders.forecast import Forecast
-from outcry.node.orders.mempool import Held, Mempool
+from outcry.node.orders.backpressure.backlog import Backlog
+from outcry.node.orders.backpressure.cover import OwnerWindows
+from outcry.node.orders.backpressure.credit import CreditWindow
+from outcry.node.orders.backpressure.forecast import Forecast
+from outcry.node.orders.mempool.mempool import Held, Mempool
 from outcry.primitives import codec
 from outcry.primitives.codec import Malformed, Oversized
 

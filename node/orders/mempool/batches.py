@@ -17,9 +17,9 @@ import trio
 from outcry.consensus import Finalized
 from outcry.node.agreement.driver import Driver
 from outcry.node.execution.contents import Verdicts, gather, missing, sealed_in
-from outcry.node.orders.groups import Groups
-from outcry.node.orders.mempool import Mempool
-from outcry.node.orders.unsealing import Unsealing
+from outcry.node.orders.mempool.mempool import Mempool
+from outcry.node.orders.unsealing.groups import Groups
+from outcry.node.orders.unsealing.unsealing import Unsealing
 from outcry.node.validators.beacon import Seeds
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.sealing import Opening

@@ -6,7 +6,7 @@ from outcry.answers.orders import EnvelopeStatus
 from outcry.exchange import Refused
 from outcry.exchange.envelope import Authorization
 from outcry.node.execution.recording import EXECUTED
-from outcry.node.orders.mempool import Held, Mempool
+from outcry.node.orders.mempool.mempool import Held, Mempool
 from outcry.node.telemetry.status import Settled
 from outcry.storage import Index
 from outcry.storage.faults import HISTORY_FAILURES, HistoryBehind

@@ -3,7 +3,7 @@
 from collections import OrderedDict
 from threading import Lock
 
-from outcry.node.orders.groups import Groups, Locked
+from outcry.node.orders.unsealing.groups import Groups, Locked
 from outcry.primitives.sealing import Group, SecretCache, open_box, open_box_by
 
 OWN_SHARES_ITEMS_MAX = 50_000  # kept for envelopes that wait; of older ones the box is opened again

@@ -16,7 +16,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from outcry.consensus import SharesCounted
-from outcry.node.orders.groups import Locked
+from outcry.node.orders.unsealing.groups import Locked
 from outcry.primitives.sealing import Group, check_shares
 
 GRACE_MS = 1_000  # after the opening here; shares that come later were withheld

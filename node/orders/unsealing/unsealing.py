@@ -18,10 +18,10 @@ import trio
 
 from outcry.consensus import Block, SharesCounted
 from outcry.exchange import Admitted, SealedEnvelope
-from outcry.node.orders.boxes import Boxes
-from outcry.node.orders.groups import Groups, Locked
-from outcry.node.orders.kept_shares import KeptShares
-from outcry.node.orders.punctuality import Punctuality
+from outcry.node.orders.unsealing.boxes import Boxes
+from outcry.node.orders.unsealing.groups import Groups, Locked
+from outcry.node.orders.unsealing.kept_shares import KeptShares
+from outcry.node.orders.unsealing.punctuality import Punctuality
 from outcry.node.sync.wire import (
     SHARES_BYTES_MAX,
     SHARES_WANTED_BYTES_MAX,

@@ -2,7 +2,7 @@
 
 Work is charged only when it is done. Until then, a thousand owners with unused allowances would
 all pass admission, and everybody else would wait behind their batches. This bound follows from the
-state; that of `node.orders.credit` follows from how fast the network is at present.
+state; that of `node.orders.backpressure.credit` follows from how fast the network is at present.
 """
 
 from collections import Counter

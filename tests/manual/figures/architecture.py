@@ -9,7 +9,7 @@ from outcry.node.execution.ledger import UNRECORDED_BLOCKS_MAX
 from outcry.node.execution.recent_blocks import RECENT_BLOCKS_MAX, RECENT_BYTES_MAX
 from outcry.node.ipc.batches import UNRECORDED_ITEMS_MAX
 from outcry.node.ipc.parent import SILENT_S_MAX
-from outcry.node.orders.batches import UNOPENED_BATCHES_MAX
+from outcry.node.orders.mempool.batches import UNOPENED_BATCHES_MAX
 
 FIGURES = [
     f"up to {ACTIONS_ITEMS_MAX} *actions*",

@@ -10,9 +10,9 @@ from outcry.exchange.orders.commitments import BLOCK_MS_MAX, BOND_RATIO
 from outcry.exchange.orders.pending_auction import WAITING_ITEMS_MAX, WAITING_OWNER_ITEMS_MAX
 from outcry.node.agreement.driver import UNEXECUTED_BLOCKS_MAX
 from outcry.node.api.routes.blocks import EXPORT_HEIGHTS_MAX
-from outcry.node.orders.backlog import SHARE_ITEMS_MAX
-from outcry.node.orders.batches import UNOPENED_BATCHES_MAX
-from outcry.node.orders.intake import SEAL_LEFT_MS_MIN
+from outcry.node.orders.admission.intake import SEAL_LEFT_MS_MIN
+from outcry.node.orders.backpressure.backlog import SHARE_ITEMS_MAX
+from outcry.node.orders.mempool.batches import UNOPENED_BATCHES_MAX
 from outcry.primitives.sealing.sealed import PADDED_BYTES
 from outcry.primitives.sealing.sealer import CONTEXTS_ITEMS_MAX
 from outcry.primitives.sealing.secret_cache import SEGMENT_ITEMS_MAX

@@ -11,7 +11,7 @@ import trio.testing
 
 from outcry.node.execution.contents import sealed_in
 from outcry.node.keys import create_keys
-from outcry.node.orders.unsealing import Unsealing, _Batch
+from outcry.node.orders.unsealing.unsealing import Unsealing, _Batch
 from outcry.node.sync.requests import Sync
 from outcry.node.sync.server import SyncServer
 from outcry.node.sync.wire import PROTOCOL_SHARES

@@ -12,9 +12,9 @@ from outcry.exchange.types.network import decode_node_record
 from outcry.node.agreement.members import Members
 from outcry.node.genesis.document import agreement, check_genesis
 from outcry.node.keys import create_keys
+from outcry.node.orders.admission.intake import Intake
 from outcry.node.orders.admission_state import LocalState
-from outcry.node.orders.intake import Intake
-from outcry.node.orders.mempool import Mempool
+from outcry.node.orders.mempool.mempool import Mempool
 from outcry.node.sync.wire import TOPIC_ENVELOPES, NodeKind
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey

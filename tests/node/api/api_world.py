@@ -50,11 +50,11 @@ from outcry.node.files.pruning import Pruning
 from outcry.node.files.uploads import Files
 from outcry.node.genesis.document import agreement
 from outcry.node.keys import NodeKeys, create_keys
+from outcry.node.orders.admission.intake import Intake
 from outcry.node.orders.admission_state import LocalState
-from outcry.node.orders.batches import Batches
-from outcry.node.orders.intake import Intake
-from outcry.node.orders.mempool import Mempool
-from outcry.node.orders.status import held_status, recorded_status
+from outcry.node.orders.mempool.batches import Batches
+from outcry.node.orders.mempool.mempool import Mempool
+from outcry.node.orders.mempool.status import held_status, recorded_status
 from outcry.node.service import S, Service, service_types
 from outcry.node.settlement.claims import Page, claims_of
 from outcry.node.tables import feature_tables

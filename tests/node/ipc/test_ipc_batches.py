@@ -17,7 +17,7 @@ from outcry.node.ipc import batches
 from outcry.node.ipc.batches import BatchSender, RemoteBatches, pack, unpack
 from outcry.node.ipc.channel import Channel
 from outcry.node.ipc.encoding import decode, encode
-from outcry.node.orders.batches import ReadyBatch
+from outcry.node.orders.mempool.batches import ReadyBatch
 from outcry.primitives.sealing import Group, Opening, allocate
 from tests.node.test_ledger import OWNER, House
 

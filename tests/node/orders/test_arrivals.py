@@ -10,15 +10,15 @@ import trio
 
 from outcry.consensus import FetchEnvelopes
 from outcry.node.agreement.agreement import Agreement
-from outcry.node.orders import arrivals
-from outcry.node.orders.arrivals import (
+from outcry.node.orders.admission import arrivals
+from outcry.node.orders.admission.arrivals import (
     AWAITED_MS_MAX,
     LATE_ITEMS_MIN,
     LATE_MS,
     TURN_ITEMS_MAX,
     PackedLine,
 )
-from outcry.node.orders.forecast import WAIT_MS_MAX
+from outcry.node.orders.backpressure.forecast import WAIT_MS_MAX
 from outcry.primitives import codec
 from outcry.primitives.codec import Malformed
 

@@ -8,8 +8,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.consensus.sequencer import BATCH_ITEMS_MAX
-from outcry.node.orders import backlog as module
-from outcry.node.orders.backlog import OVERTAKEN_MS, SHARE_ITEMS_MAX, Backlog
+from outcry.node.orders.backpressure import backlog as module
+from outcry.node.orders.backpressure.backlog import OVERTAKEN_MS, SHARE_ITEMS_MAX, Backlog
 
 SHARE = 3
 ANNE, BILL = b"anne", b"bill"

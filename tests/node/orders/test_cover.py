@@ -6,7 +6,7 @@ from itertools import count
 import pytest
 
 from outcry.node.faults import ShareWaits
-from outcry.node.orders import congestion, cover
+from outcry.node.orders.backpressure import congestion, cover
 
 LEAST_MS = 50
 ACTIONS = 16

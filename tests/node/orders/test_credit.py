@@ -11,7 +11,7 @@ from outcry.exchange.work.allowance import SCALE
 from outcry.exchange.work.allowances import Allowances
 from outcry.exchange.work.scheduler import SEALED_WORK
 from outcry.node.faults import NetworkBusy
-from outcry.node.orders import congestion, credit, gate
+from outcry.node.orders.backpressure import congestion, credit, gate
 from tests.node.api.api_world import Trader, buy, open_world
 from tests.node.orders.test_gate import cancels, told
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from outcry.node.orders.forecast import (
+from outcry.node.orders.backpressure.forecast import (
     ITEMS_PER_SECOND_MIN,
     REST_MS,
     RESTED_PER_SECOND,

@@ -11,8 +11,9 @@ from outcry.exchange.envelope import envelope_id, seal_envelope
 from outcry.exchange.types.actions import CancelAll, Transfer
 from outcry.exchange.types.receipt import Receipt
 from outcry.exchange.types.subaccounts import subaccount_address
-from outcry.node.orders import arrivals, backlog, forecast
-from outcry.node.orders.congestion import TARGET_MS
+from outcry.node.orders.admission import arrivals
+from outcry.node.orders.backpressure import backlog, forecast
+from outcry.node.orders.backpressure.congestion import TARGET_MS
 from tests.node.agreement.test_members import Journal
 from tests.node.api.api_world import Trader, open_world
 from tests.node.api.test_api_stream import serving

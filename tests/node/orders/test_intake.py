@@ -14,9 +14,12 @@ from outcry.features.staking.types import actions as staking_actions
 from outcry.features.staking.types.actions import Join
 from outcry.node.faults import ReceiptMissing
 from outcry.node.keys import create_keys
-from outcry.node.orders import intake as module
-from outcry.node.orders.intake import SEAL_LEFT_MS_MIN
-from outcry.node.orders.registering import REGISTRATIONS_PER_SECOND, REGISTRATIONS_PUSHED_PER_SECOND
+from outcry.node.orders.admission import intake as module
+from outcry.node.orders.admission.intake import SEAL_LEFT_MS_MIN
+from outcry.node.orders.admission.registering import (
+    REGISTRATIONS_PER_SECOND,
+    REGISTRATIONS_PUSHED_PER_SECOND,
+)
 from outcry.p2p import GossipMessage
 from outcry.primitives import codec
 from outcry.primitives.signer import SignerAway
@@ -242,7 +245,7 @@ async def test_tiny_voters_cannot_fill_the_room_together(world, monkeypatch, lim
     node.members.install(ValidatorSet(1, members, seed_under(9)))
     *flood, first, second = (EVE.sign(world.network, CancelAll(None)) for _ in range(22))
     room = len(flood) if "ITEMS" in limit else sum(map(len, flood))
-    monkeypatch.setattr(f"outcry.node.orders.mempool.{limit}", room)
+    monkeypatch.setattr(f"outcry.node.orders.mempool.mempool.{limit}", room)
     for number, wire in enumerate(flood):
         await node.intake.take({wire: 1 + number % 3})
     for wire in (first, second):

@@ -5,7 +5,7 @@ import threading
 import pytest
 
 from outcry.exchange.types.faults import BadSignature, MalformedEnvelope
-from outcry.node.orders.lane import AT_ONCE_ITEMS_MAX, Lane
+from outcry.node.orders.admission.lane import AT_ONCE_ITEMS_MAX, Lane
 
 
 def where(_item):

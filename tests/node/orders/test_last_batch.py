@@ -11,7 +11,7 @@ import trio
 from msgspec import structs
 
 from outcry.node.execution.contents import sealed_in
-from outcry.node.orders.unsealing import Unsealing
+from outcry.node.orders.unsealing.unsealing import Unsealing
 from outcry.node.sync.requests import Sync
 from outcry.node.sync.server import SyncServer
 from outcry.node.sync.wire import NodeKind

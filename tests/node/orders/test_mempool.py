@@ -4,7 +4,7 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 
 from outcry.exchange import Admitted, Refused, SealedEnvelope
-from outcry.node.orders.mempool import (
+from outcry.node.orders.mempool.mempool import (
     ENVELOPES_BYTES_MAX,
     EXECUTED_HEIGHTS_MAX,
     EXECUTED_ITEMS_MAX,

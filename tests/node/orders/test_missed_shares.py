@@ -4,9 +4,9 @@ import pytest
 import trio
 
 from outcry.node.execution.contents import sealed_in
-from outcry.node.orders.groups import Groups
-from outcry.node.orders.punctuality import GRACE_MS, STALLED_MS
-from outcry.node.orders.unsealing import PATIENCE_MS
+from outcry.node.orders.unsealing.groups import Groups
+from outcry.node.orders.unsealing.punctuality import GRACE_MS, STALLED_MS
+from outcry.node.orders.unsealing.unsealing import PATIENCE_MS
 from outcry.node.sync.wire import NodeKind, SharesWanted
 from outcry.primitives import codec
 from tests.node.orders.test_unsealing import COUNT, EVERYBODY, Elsewhere, Hall, openings

@@ -2,7 +2,7 @@
 
 from outcry.consensus import SharesCounted
 from outcry.node.execution.contents import sealed_in
-from outcry.node.orders.punctuality import GRACE_MS, STALLED_MS
+from outcry.node.orders.unsealing.punctuality import GRACE_MS, STALLED_MS
 from outcry.node.sync.wire import Shares
 from outcry.primitives import codec
 from tests.node.orders.test_unsealing import COUNT, EVERYBODY, Elsewhere, Hall, openings

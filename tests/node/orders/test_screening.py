@@ -9,9 +9,9 @@ from outcry.exchange import admit
 from outcry.exchange.envelope import seal_envelope
 from outcry.exchange.types.receipt import sign_receipt, sign_receipts
 from outcry.node.execution.contents import sealed_in
-from outcry.node.orders.intake import Taken
-from outcry.node.orders.lane import Lane
-from outcry.node.orders.screening import Screening
+from outcry.node.orders.admission.intake import Taken
+from outcry.node.orders.admission.lane import Lane
+from outcry.node.orders.admission.screening import Screening
 from outcry.primitives import codec
 from outcry.primitives.sealing import Sealer, secret_cache
 from tests.node.api.api_people import Trader, buy

@@ -18,11 +18,11 @@ from outcry.exchange.envelope import seal_envelope
 from outcry.exchange.types.network import decode_node_record, group_of
 from outcry.node.execution.contents import sealed_in
 from outcry.node.keys import create_keys
-from outcry.node.orders import boxes, groups
-from outcry.node.orders.groups import Groups
-from outcry.node.orders.kept_shares import KEPT_BYTES_MAX, KeptShares
-from outcry.node.orders.punctuality import GRACE_MS
-from outcry.node.orders.unsealing import EARLY_BYTES_MAX, HEIGHTS_AHEAD_MAX, Unsealing
+from outcry.node.orders.unsealing import boxes, groups
+from outcry.node.orders.unsealing.groups import Groups
+from outcry.node.orders.unsealing.kept_shares import KEPT_BYTES_MAX, KeptShares
+from outcry.node.orders.unsealing.punctuality import GRACE_MS
+from outcry.node.orders.unsealing.unsealing import EARLY_BYTES_MAX, HEIGHTS_AHEAD_MAX, Unsealing
 from outcry.node.sync.wire import SHARES_ITEMS_MAX, AllShares, NodeKind, Shares
 from outcry.node.validators.beacon import Seed, deal_seed
 from outcry.primitives import codec

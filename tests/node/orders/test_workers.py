@@ -14,8 +14,8 @@ from outcry.exchange.types.actions import CancelAll
 from outcry.exchange.types.receipt import Receipt
 from outcry.features.notes.service.proofs import PROOFS
 from outcry.node import worker_pool
-from outcry.node.orders.worker import Setup
-from outcry.node.orders.workers import ADMISSION, TURN_ITEMS_MAX, open_workers
+from outcry.node.orders.admission.worker import Setup
+from outcry.node.orders.admission.workers import ADMISSION, TURN_ITEMS_MAX, open_workers
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
 from outcry.node.worker_pool import ANSWER_S_MAX
 from outcry.primitives import codec
@@ -56,7 +56,7 @@ async def working(world, count=1):
 
 
 def processes():
-    return children_running("outcry.node.orders.worker")
+    return children_running("outcry.node.orders.admission.worker")
 
 
 def plain(world):

@@ -12,8 +12,8 @@ from outcry.features.notes.service.relayer import HEIGHTS_LEFT_MIN
 from outcry.features.notes.service.service import Pool
 from outcry.features.notes.types.errors import DayLimitReached, NoteSpent, RootUnknown, SpendExpired
 from outcry.features.notes.types.responses import CarriedView
+from outcry.node import own_account
 from outcry.node.faults import NotReady
-from outcry.node.orders import own_account
 from tests.exchange.pool_world import STRANGER, WRONG
 from tests.node.pool_world import ASKED, BOND, BONDS, FEE, HIDDEN, USD, open_pool_world
 

@@ -38,8 +38,8 @@ from outcry.node.api.routes.envelopes import ONE_ENVELOPE_BYTES_MAX
 from outcry.node.chat import speakers
 from outcry.node.execution.executor import OBSERVATION_BYTES_MAX
 from outcry.node.files.downloads import FETCHED_BYTES_MAX
-from outcry.node.orders.registering import REGISTERING_ITEMS_MAX
-from outcry.node.orders.status import REJECTIONS_SHOWN_ITEMS_MAX
+from outcry.node.orders.admission.registering import REGISTERING_ITEMS_MAX
+from outcry.node.orders.mempool.status import REJECTIONS_SHOWN_ITEMS_MAX
 from outcry.node.settlement import observer
 from outcry.node.sync import wire
 from outcry.node.telemetry.metrics import LABEL_VALUES_MAX

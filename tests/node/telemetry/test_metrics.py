@@ -38,9 +38,9 @@ from outcry.node.files.pruning import PruningStatistics
 from outcry.node.files.uploads import FilesStatistics
 from outcry.node.history.service import IndexerStatistics
 from outcry.node.keys import create_keys
-from outcry.node.orders.intake import IntakeStatistics
-from outcry.node.orders.mempool import MempoolStatistics
-from outcry.node.orders.unsealing import UnsealingStatistics
+from outcry.node.orders.admission.intake import IntakeStatistics
+from outcry.node.orders.mempool.mempool import MempoolStatistics
+from outcry.node.orders.unsealing.unsealing import UnsealingStatistics
 from outcry.node.settlement.anchor import AnchorStatistics
 from outcry.node.settlement.gas_account import GasAccountStatistics
 from outcry.node.settlement.health import SettlementStatistics

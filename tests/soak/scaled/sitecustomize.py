@@ -31,7 +31,7 @@ flush.KEPT_SLOTS_ITEMS = {
 
 if "outcry.node" in sys.orig_argv:  # workers do not import these
     from outcry.node.files import retention, uploads
-    from outcry.node.orders import mempool
+    from outcry.node.orders.mempool import mempool
 
     uploads.DISK_SPARE_BYTES = FILE_BYTES
     retention.SLICE_SHARE = min(0.1, 15 / DISK_MB)  # slices of a few heights prune too slowly

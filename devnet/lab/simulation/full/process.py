@@ -6,7 +6,7 @@ from outcry.consensus import Event, Finalized
 from outcry.exchange import BlockResult, Exchange, Rollup
 from outcry.exchange.types.events import Withdrawn
 from outcry.node.agreement.flush import PendingWrites
-from outcry.node.orders.mempool import Mempool
+from outcry.node.orders.mempool.mempool import Mempool
 from outcry.storage import Index, Journal
 
 

@@ -16,7 +16,7 @@ from outcry.exchange.money.void_bonds import VoidBonds
 from outcry.features.funds.types.actions import BuyShares
 from outcry.features.notes.service.faults import CarrierBusy
 from outcry.features.notes.types.actions import Spend
-from outcry.node.orders.own_account import OwnAccount, Sent, refusal_in
+from outcry.node.own_account import OwnAccount, Sent, refusal_in
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.hashing import digest

@@ -29,7 +29,7 @@ from outcry.features.notes.service.proofs import Proofs
 from outcry.features.notes.types.actions import Spend
 from outcry.features.notes.types.errors import PoolClosed
 from outcry.features.notes.types.responses import CarriedView, CarrierView
-from outcry.node.orders.own_account import UNDER_WAY_ITEMS_MAX, Sent
+from outcry.node.own_account import UNDER_WAY_ITEMS_MAX, Sent
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.faults import RemoteFault
 

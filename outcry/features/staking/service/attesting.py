@@ -16,7 +16,7 @@ from outcry.exchange.types.actions import Action
 from outcry.features.staking.rules.checks import Checks, OpenCheck
 from outcry.features.staking.rules.stakes import Staking
 from outcry.features.staking.types.checks import AnswerCheck
-from outcry.node.orders.own_account import OwnAccount
+from outcry.node.own_account import OwnAccount
 from outcry.node.service import Service
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
 from outcry.primitives.ed25519 import SigningKey

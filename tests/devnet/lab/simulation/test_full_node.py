@@ -8,7 +8,7 @@ from outcry.devnet.lab.simulation.full.audit import imbalance
 from outcry.devnet.lab.simulation.full.fleet import START_MS, TRADERS, FullFleet
 from outcry.devnet.lab.simulation.node import DiskFault, FaultyDisk, ProcessEnded
 from outcry.exchange import envelope_id
-from outcry.node.orders.mempool import Mempool
+from outcry.node.orders.mempool.mempool import Mempool
 
 STEP_MS = 2
 TIMING = Timing(10, 60, 5, 40, 200, 100)

@@ -41,7 +41,7 @@ from outcry.node.agreement.pace import (
     PAUSE_MS_MAX,
     SHARED_CORE_PERCENT_MAX,
 )
-from outcry.node.orders.mempool import WAITING_HEIGHTS_MAX
+from outcry.node.orders.mempool.mempool import WAITING_HEIGHTS_MAX
 from outcry.node.rest import LAG_MS, MISSING_MS
 from outcry.node.sync.requests import CHAIN_TURN_MS_MAX, QUIET_MS_MAX
 from outcry.node.sync.wire import CHAIN_BLOCKS_ITEMS_MAX, CHAIN_BYTES_MAX

@@ -29,7 +29,7 @@ from outcry.consensus.participation.score import FALL_DIVISOR, RISE_DIVISOR, SHA
 from outcry.exchange.types.genesis import FEE_SHARE_DEFAULT_PPM, INFLATION_DEFAULT_PPM, StorageRules
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.features.staking.rules.stakes import BACKING_EPOCHS_MAX
-from outcry.node.orders.punctuality import GRACE_MS
+from outcry.node.orders.unsealing.punctuality import GRACE_MS
 from outcry.primitives.ipfs.pieces import PIECE_BYTES
 
 RULES = Rules(stake_min=1)

@@ -5,7 +5,7 @@ from outcry.exchange.matching.fillability import POOL_QUOTE_WORK
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX
 from outcry.exchange.work import allowance, carry_over, meter, pacing, scheduler
 from outcry.features.perpetuals.rules.plan import MAKERS_MAX
-from outcry.node.orders import congestion, cover, credit
+from outcry.node.orders.backpressure import congestion, cover, credit
 
 FIGURES = [
     f"| an envelope | {scheduler.ENVELOPE_WORK} |",

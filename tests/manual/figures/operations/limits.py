@@ -24,7 +24,7 @@ from outcry.node.api.channels import watched
 from outcry.node.api.sockets import pool, subscription, websocket
 from outcry.node.chat.service import CHECK_PAUSES
 from outcry.node.config import ApiSection, P2pSection
-from outcry.node.orders.intake import GOSSIP_THREADS_MAX
+from outcry.node.orders.admission.intake import GOSSIP_THREADS_MAX
 from outcry.node.sync.server import REQUESTS_PER_SECOND, STRANGERS_THREADS_MAX
 from outcry.node.telemetry.memory import LOOK_S_MAX
 from outcry.p2p import _budget, _conduct, _gossip, _guard

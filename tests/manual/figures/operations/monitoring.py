@@ -11,7 +11,7 @@ from outcry.features.funds.service.monitor import OUTFLOW_PERCENT_MIN, SIZE_PURC
 from outcry.features.loans.lib.discovery import LATE_MS
 from outcry.node.node import CATCHING_UP_HEIGHTS
 from outcry.node.opening import JOURNAL_BYTES_MAX
-from outcry.node.orders.forecast import WAIT_MS_MAX
+from outcry.node.orders.backpressure.forecast import WAIT_MS_MAX
 from outcry.node.settlement.gas_account import ROLLUPS_MIN
 from outcry.node.settlement.health import STOP_TIME_PARTS, THRIFTY_PAUSE_S
 from outcry.node.telemetry.pulse import IDLE_INTERVALS_MAX, STALLED_S_MIN

@@ -50,7 +50,7 @@ from outcry.node.api.stream import (
 )
 from outcry.node.api.topics import ID_CHARS_MAX, SUBMIT_ITEMS_MAX
 from outcry.node.config import ApiSection
-from outcry.node.orders.forecast import RESTED_PER_SECOND, WAIT_MS_MAX
+from outcry.node.orders.backpressure.forecast import RESTED_PER_SECOND, WAIT_MS_MAX
 from outcry.node.settlement.claims import NEWEST_OWN_ITEMS, WITHDRAWALS_ITEMS_MAX
 from outcry.node.validators.participation import PROOFS_KEPT_ITEMS_MAX
 from outcry.primitives.liquidity.lots import FINE_LEVELS_MAX

@@ -11,10 +11,10 @@ from outcry.devnet.processes import reserve_port
 from outcry.features.staking.rules.checks import Checks
 from outcry.features.staking.service import attesting
 from outcry.features.staking.service.attesting import Attesting
+from outcry.node import own_account
 from outcry.node.agreement.agreement import Agreement
 from outcry.node.keys import create_keys, following_keys
 from outcry.node.opening import open_node
-from outcry.node.orders import own_account
 from outcry.node.sync.push import receiver, tree
 from outcry.node.sync.requests import Sync
 from outcry.node.sync.wire import TOPIC_ENVELOPES

@@ -1,0 +1,1 @@
+"""The checks that an envelope passes to enter a node, and the workers that run them."""

@@ -1,0 +1,1 @@
+"""How many envelopes a node takes: only as many as the network executes soon."""

@@ -1,0 +1,1 @@
+"""The envelopes that a node holds, their status, and the batches that they form."""
