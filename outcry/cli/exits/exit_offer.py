@@ -33,7 +33,7 @@ from outcry.cli.output import print_json, say
 if TYPE_CHECKING:
     from outcry.settlement import Chain, Exits, Payment, TokenDeployment
     from outcry.settlement.ending.losses import Losses
-    from outcry.settlement.funds.exit import FundExit
+    from outcry.settlement.fund_exit import FundExit
     from outcry.settlement.pool_exit import PoolExit
 
 OFFER_BYTES_MAX = 1 << 20  # a longer file is no offer
@@ -191,7 +191,7 @@ def _understood(exits: "Exits", calls: list[bytes]) -> "tuple[list[Payment], Poo
 
 def _funds_of(way: "PoolExit", payments: "list[Payment]") -> "list[FundExit]":
     """The funds whose shares are among the payments."""
-    from outcry.settlement.funds.exit import FundExit
+    from outcry.settlement.fund_exit import FundExit
 
     tokens = {item.token for item in payments}
     return [fund for token, fund in FundExit.all_of(way).items() if token in tokens]

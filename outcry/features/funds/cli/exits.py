@@ -8,7 +8,7 @@ from outcry.cli.exits.holdings import ExitRequest, Outcomes, PoolHoldings
 from outcry.cli.exits.vault import UNSENT, money_text
 from outcry.cli.extensions import exit_holdings
 from outcry.settlement.exits import Payment
-from outcry.settlement.funds.exit import FundExit
+from outcry.settlement.fund_exit import FundExit
 
 
 class FundHoldings(PoolHoldings):

@@ -8,10 +8,10 @@ from collections.abc import Sequence
 from typing import Any, Final
 
 from outcry.storage._chain import TERMS_MARK
+from outcry.storage._chat_queries import ChatQueries
 from outcry.storage._reading import INTEGER_MAX, cursor, integer, rows_at_most
 from outcry.storage._reading import QUERY_MS_MAX as QUERY_MS_MAX
 from outcry.storage._reading import QUERY_ROWS_MAX as QUERY_ROWS_MAX
-from outcry.storage.queries._chat_queries import ChatQueries
 from outcry.storage.rows import BlockRow, RollupRow, WithdrawalRow
 
 _ROLLUP_COLUMNS: Final = (
