@@ -83,7 +83,7 @@ async def _trade(
             await fill_margin(trader, index.view)
         while not index.is_good:
             await trio.sleep(POLL_S)
-            index.view = await maker.perpetual(symbol)
+            index.view = await maker.perpetuals.market(symbol)
         flow = _Flow(index, maker.grid(symbol).quote.decimals)
         for side in Side:
             await maker.confirm(await maker.batch([flow.quote(side, at) for at in range(LEVELS)]))
@@ -93,7 +93,7 @@ async def _trade(
             ready.set()
             while not done.is_set():
                 await trio.sleep(POLL_S)
-                index.view = await taker.perpetual(symbol)
+                index.view = await taker.perpetuals.market(symbol)
             nursery.cancel_scope.cancel()
         await maker.confirm(await maker.batch([CancelAll(None)]))
 

@@ -174,7 +174,7 @@ async def open_rooms(cluster: Cluster, count: int) -> tuple[str, ...]:
     names = [f"room{number}" for number in range(count)]
     async with traders.open_traders(cluster, ["host"], lambda _line: None) as (host,):
         for name in names:
-            opened = await host.set_room(name)
+            opened = await host.rooms.set_room(name)
         host.check_actions(await host.wait_executed(opened.id))
     return (MARKET, *(f"#{name}" for name in names))
 

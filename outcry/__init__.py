@@ -17,18 +17,14 @@ docs/examples has more.
 import sys
 from typing import TYPE_CHECKING
 
-from outcry import aliases
 from outcry.primitives import lazy_exports
 from outcry.primitives.compiled import prefer_compiled
 from outcry.primitives.runtime.recursion import RecursionLimitGuard
 
 prefer_compiled()
-sys.meta_path.insert(0, aliases.MovedModules())
 sys.meta_path.insert(0, RecursionLimitGuard())
 
 if TYPE_CHECKING:  # a node, or `outcry --help`, does without the traders' part
     from outcry.client import *  # noqa: F403
 else:
     __getattr__, __dir__ = lazy_exports.same_as("outcry.client", __name__)
-
-aliases.keep_released_names(__name__)

@@ -16,7 +16,7 @@ from importlib import import_module
 from pathlib import Path
 from textwrap import dedent, indent
 
-from outcry.client import Chain, Stream, Trader, Viewer, aliases
+from outcry.client import Chain, Stream, Trader, Viewer
 from outcry.client._features import NamespaceAttribute, TraderFeatures, ViewerFeatures
 from outcry.client.namespace import Namespace, TraderNamespace
 from outcry.client.private_chat import Private
@@ -71,7 +71,6 @@ HEADINGS = {  # of the reference, by the class that has the methods
         else f"`viewer.{name}` and `trader.{name}`"
         for kind, name in sorted(NAMESPACES.items(), key=lambda item: item[1])
     },
-    "TraderAliases": "Former names",
     "Private": "Private rooms: `Trader.private`",
     "ShieldedWallet": "Private payments: `notes.wallet`",
     "Lender": "Lending: `notes.wallet`",
@@ -160,28 +159,19 @@ def feature_stub() -> str:
         f"class {base.__name__}:\n" + indent("\n".join([each, *_of_features(base, needed)]), "    ")
         for base in BASES.values()
     ]
-    others = ["class NamespaceAttribute:\n    kind: type[Namespace]", "class Alias: ..."]
-    return _module(FEATURE_TYPES, [*others, *bodies], needed)
+    attribute = "class NamespaceAttribute:\n    kind: type[Namespace]"
+    return _module(FEATURE_TYPES, [attribute, *bodies], needed)
 
 
-def _of_features(
-    base: type, needed: dict[str, tuple[str, str]], *, is_async: bool = True
-) -> list[str]:
-    """The namespaces of `ViewerFeatures` or `TraderFeatures`, and the released names of methods."""
+def _of_features(base: type, needed: dict[str, tuple[str, str]]) -> list[str]:
+    """The namespaces of `ViewerFeatures` or `TraderFeatures`."""
     kinds = {
         name: member.kind
         for name, member in vars(base).items()
         if isinstance(member, NamespaceAttribute) and member.kind is not Namespace
     }
     needed |= {kind.__name__: (kind.__module__, kind.__name__) for kind in kinds.values()}
-    lines = [f"@property\ndef {name}(self) -> {kind.__name__}: ..." for name, kind in kinds.items()]
-    released = aliases.VIEWER_METHODS if base is ViewerFeatures else aliases.TRADER_METHODS
-    for name, path in released.items():
-        namespace, _, own = path.partition(".")
-        [method] = [item for item in methods(kinds[namespace]) if item.name == own]
-        prefix = "async " if is_async and isinstance(method.node, ast.AsyncFunctionDef) else ""
-        lines.append(prefix + _signature(method, needed).replace(own, name, 1))
-    return lines
+    return [f"@property\ndef {name}(self) -> {kind.__name__}: ..." for name, kind in kinds.items()]
 
 
 def _module(path: Path, bodies: list[str], needed: dict[str, tuple[str, str]]) -> str:
@@ -200,7 +190,7 @@ def _class(real: type, needed: dict[str, tuple[str, str]]) -> str:
                     lines.append(f"{name}: {_typed(given, owner.__module__, needed)}")
     lines += [_signature(method, needed) for method in methods(real, base)]
     if real in BASES:
-        lines += _of_features(BASES[real], needed, is_async=False)
+        lines += _of_features(BASES[real], needed)
     if "__next__" in "".join(lines):
         lines.insert(0, "def __iter__(self) -> Self: ...")
         needed["Self"] = "typing", "Self"

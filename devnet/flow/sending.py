@@ -67,7 +67,7 @@ async def send_flow(
         raise TooManyTraders(len(by_trader), TRADERS_MAX)
     async with open_traders(cluster, [*by_trader], progress, sealed=plan.sealed) as traders:
         if traders[0].grid(plan.market).is_perpetual:
-            view = await traders[0].perpetual(plan.market)
+            view = await traders[0].perpetuals.market(plan.market)
             async with trio.open_nursery() as nursery:
                 for trader in traders:
                     nursery.start_soon(fill_margin, trader, view)

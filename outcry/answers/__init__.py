@@ -10,7 +10,3 @@ A field may be added, with a default, because nodes of earlier versions do not t
 ever removed or renamed, and none changes its type: programs of the first release read them. Five
 structs cannot serve the SDK as they are; `client.views` says why.
 """
-
-from outcry.aliases import keep_released_names
-
-keep_released_names(__name__)

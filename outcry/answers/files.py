@@ -2,7 +2,6 @@
 
 import msgspec
 
-from outcry.aliases import keep_released_names
 from outcry.answers.texts import Cid, Hex20, Number
 
 
@@ -28,6 +27,3 @@ class Removed(msgspec.Struct, frozen=True):
     """The CID of a file that the account does not store on this node any more."""
 
     cid: Cid
-
-
-keep_released_names(__name__)

@@ -25,7 +25,9 @@ from outcry.cli.wallet.payments import payment
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
-    from outcry.client import FilesView, FileView, LeasesView, LeaseView, Trader, Viewer
+    from outcry.client import FilesView, FileView, Trader, Viewer
+    from outcry.features.leases.client.viewer import LeasesView
+    from outcry.features.leases.types import LeaseView
 
 _KEY_BYTES = 32
 _DAY_MS = 86_400_000

@@ -12,7 +12,6 @@ grid is refused before anything is signed. Everything that can go wrong is in `c
 
 from typing import TYPE_CHECKING
 
-from outcry.aliases import keep_released_names
 from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:  # a command that only asks a node does without most of it
@@ -47,8 +46,6 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.answers.settlement import OutflowLimitView as OutflowLimitView
     from outcry.answers.settlement import VaultWindowView as VaultWindowView
     from outcry.answers.settlement import WithdrawalWait as WithdrawalWait
-    from outcry.client.aliases import *  # noqa: F403
-    from outcry.client.aliases import as_written as as_written
     from outcry.client.amounts import Amount as Amount
     from outcry.client.amounts import Grid as Grid
     from outcry.client.amounts import plain as plain
@@ -160,8 +157,50 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.exchange.types.actions import Withdraw as Withdraw
     from outcry.exchange.types.registration import ValidatorKeys as ValidatorKeys
     from outcry.exchange.types.registration import prove_keys as prove_keys
+    from outcry.features.leases.types import EndLease as EndLease
+    from outcry.features.leases.types import Lease as Lease
+    from outcry.features.loans.client.borrower import LoanPosition as LoanPosition
+    from outcry.features.loans.client.lender import LentBalance as LentBalance
+    from outcry.features.names.types import TakeName as TakeName
+    from outcry.features.notes.client.checks import ShownOrigin as ShownOrigin
+    from outcry.features.notes.client.checks import ShownPayment as ShownPayment
+    from outcry.features.notes.client.faults import AmountUnfit as AmountUnfit
+    from outcry.features.notes.client.faults import CarrierTooDear as CarrierTooDear
+    from outcry.features.notes.client.faults import LogUnproven as LogUnproven
+    from outcry.features.notes.client.faults import NoCarrier as NoCarrier
+    from outcry.features.notes.client.faults import NoPool as NoPool
+    from outcry.features.notes.client.faults import NoProvingKeys as NoProvingKeys
+    from outcry.features.notes.client.faults import NoSuchEntry as NoSuchEntry
+    from outcry.features.notes.client.faults import NoSuchPosition as NoSuchPosition
+    from outcry.features.notes.client.faults import NotCovered as NotCovered
+    from outcry.features.notes.client.faults import NotesTooSmall as NotesTooSmall
+    from outcry.features.notes.client.faults import NotOpened as NotOpened
+    from outcry.features.notes.client.faults import OnlyViewing as OnlyViewing
+    from outcry.features.notes.client.faults import Overtaken as Overtaken
+    from outcry.features.notes.client.faults import ShieldedForOther as ShieldedForOther
+    from outcry.features.notes.client.faults import Unsettled as Unsettled
+    from outcry.features.notes.client.goals import Dealt as Dealt
+    from outcry.features.notes.client.shielded_wallet import PrivateBalance as PrivateBalance
+    from outcry.features.notes.client.shielded_wallet import Sent as Sent
+    from outcry.features.notes.client.shielded_wallet import ShieldedWallet as ShieldedWallet
+    from outcry.features.notes.lib.association import AssociationSet as AssociationSet
+    from outcry.features.notes.lib.habits import Assessment as Assessment
+    from outcry.features.notes.lib.records import Movement as Movement
+    from outcry.features.perpetuals.types.actions import AddMargin as AddMargin
+    from outcry.features.perpetuals.types.actions import Backstop as Backstop
+    from outcry.features.perpetuals.types.actions import Isolate as Isolate
+    from outcry.features.perpetuals.types.actions import RemoveMargin as RemoveMargin
+    from outcry.features.perpetuals.types.actions import SetLeverage as SetLeverage
+    from outcry.features.perpetuals.types.responses import MarginView as MarginView
+    from outcry.features.perpetuals.types.responses import PositionView as PositionView
+    from outcry.features.rooms.types import CloseRoom as CloseRoom
+    from outcry.features.rooms.types import SetRoom as SetRoom
+    from outcry.features.staking.client.viewer import ValidatorsView as ValidatorsView
+    from outcry.features.staking.types.actions import Join as Join
+    from outcry.features.staking.types.actions import Leave as Leave
+    from outcry.features.staking.types.actions import RotateKeys as RotateKeys
+    from outcry.features.staking.types.actions import TopUp as TopUp
+    from outcry.features.staking.types.actions import Unjail as Unjail
+    from outcry.features.staking.types.responses import ValidatorView as ValidatorView
 else:
-    __getattr__, __dir__ = lazy_exports.as_imported(__name__, f"{__name__}.aliases")
-
-keep_released_names(__name__)
-del keep_released_names  # `outcry` would export it
+    __getattr__, __dir__ = lazy_exports.as_imported(__name__)

@@ -162,8 +162,7 @@ async def move(
         store.put(path.name, progress)
         await old._prepare_closing(on_step)
         closing = await old._with_scope(SCOPE_DEFAULT)
-        is_overridden = type(old).close is not Trader.close  # by a released subclass
-        await old.confirm(await (closing.close() if is_overridden else closing.close_account()))
+        await old.confirm(await closing.close_account())
         progress.is_closed = True
         store.put(path.name, progress)
     if progress.parts is None:

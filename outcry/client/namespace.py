@@ -21,8 +21,6 @@ if TYPE_CHECKING:
     from outcry.client.wallet import Wallet
     from outcry.exchange.types.actions import Action
 
-_OF_FUNCTIONS = ("__name__", "__code__", "__defaults__", "__kwdefaults__", "__annotations__")
-
 
 class Namespace:
     """The methods of one feature that need no wallet."""
@@ -31,9 +29,7 @@ class Namespace:
         self._client = client
 
     async def _query(self, query: Query[Response], **parameters: object) -> Response:
-        """`Viewer.query`, whose name a released subclass may have for something else."""
-        path, rest = query.request(parameters)
-        return await self._client._nodes.get(path, query.response, **rest)
+        return await self._client.query(query, **parameters)
 
     # Hooks: the SDK calls them on all features, and each overrides those that concern it.
 
@@ -68,14 +64,6 @@ class Namespace:
     async def _staying(self, _wallet: Wallet, /) -> list[Staying]:
         """A wallet's money in this feature that a move to the successor leaves behind."""
         return []
-
-    if not TYPE_CHECKING:
-
-        def __getattr__(self, name: str) -> object:
-            """Let `inspect` and mocks take a callable namespace for the method that it was."""
-            if name in _OF_FUNCTIONS and callable(self):
-                return getattr(type(self).__call__, name)
-            raise AttributeError(f"{type(self).__name__} has no attribute {name!r}")
 
 
 class TraderNamespace(Namespace):

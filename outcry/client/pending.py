@@ -13,7 +13,6 @@ from contextlib import ExitStack, contextmanager, suppress
 
 import msgspec
 
-from outcry.aliases import keep_released_names
 from outcry.client.faults import RecordUnusable
 from outcry.client.store import RecordStore, wallet_store
 from outcry.primitives.evm.anchors import keccak
@@ -305,6 +304,3 @@ def _unusable(sentence: str) -> RecordUnusable:
 
 def _now_ms() -> int:
     return time.time_ns() // 1_000_000
-
-
-keep_released_names(__name__)

@@ -19,7 +19,6 @@ from threading import Lock
 from typing import Final, Literal, Self
 from weakref import finalize
 
-from outcry.aliases import keep_released_names
 from outcry.client.faults import AlreadyRunning, RecordUnusable
 from outcry.client.logs import get_logger
 from outcry.primitives.runtime.locking import try_lock, unlock_and_close
@@ -200,6 +199,3 @@ def wallet_store(wallet: Path | str | None, name: StoreName) -> RecordStore:
 
 def _open(path: Path) -> int:
     return os.open(path, os.O_RDWR | os.O_CREAT | getattr(os, "O_BINARY", 0), 0o600)
-
-
-keep_released_names(__name__)

@@ -10,6 +10,7 @@ where they can be: the network id against the genesis, receipts against their si
 """
 
 import time
+import warnings
 from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager
 from copy import copy
@@ -23,7 +24,8 @@ import trio
 from outcry.answers.files import FileView
 from outcry.answers.holdings import PNL_DAYS_MAX, OwnerHoldings
 from outcry.client import files
-from outcry.client.aliases import TraderAliases
+from outcry.client._features import TraderFeatures
+from outcry.client.amounts import Amount
 from outcry.client.background import beside, shielded_beside
 from outcry.client.envelopes.joiner import Joiner
 from outcry.client.envelopes.joining import JOIN_S, JOIN_S_MAX
@@ -37,7 +39,6 @@ from outcry.client.files import Progress, no_progress
 from outcry.client.genesis import verified_genesis
 from outcry.client.ledger.reading import LedgerRequest, OwnerLedger, open_ledger
 from outcry.client.money import Money
-from outcry.client.operator import Operator
 from outcry.client.orders.cancelling import cancel_current
 from outcry.client.orders.hiding import check_order, commit_to, hide, send_reveal, wait_closed
 from outcry.client.orders.keys import Keys
@@ -82,7 +83,7 @@ class TraderStatistics:
     nonce_collisions: int
 
 
-class Trader(TraderAliases, Operator, Money, Sending, Offers, Keys, AcceptingTerms):
+class Trader(TraderFeatures, Money, Sending, Offers, Keys, AcceptingTerms):
     """A client that signs with a wallet, and also has every `Viewer` method.
 
     Create one with `connect`. It acts for the account at `address`, which is the wallet's main
@@ -249,6 +250,29 @@ class Trader(TraderAliases, Operator, Money, Sending, Offers, Keys, AcceptingTer
         request = LedgerRequest(start_ms, end_ms, evm, partial)
         async with open_ledger(self, address or (own or self).address, own, request) as ledger:
             yield ledger
+
+    async def shield(
+        self, token: str, amount: Amount, *, memo: str = "", another: bool = False
+    ) -> Submission:
+        """Turn part of the free balance into a private note, as `notes.shield` does."""
+        return await self.notes.shield(token, amount, memo=memo, another=another)
+
+    async def close(
+        self, market: str = "account", size: Amount | None = None, price: Amount | None = None
+    ) -> Submission:
+        """Call `perpetuals.close_position` if you pass a market, or `close_account` otherwise.
+
+        Calling this without arguments issues a warning, because it closes the account rather than
+        the connection. The connection closes when the `with` block exits.
+        """
+        if (market, size, price) != ("account", None, None):
+            return await self.perpetuals.close_position(market, size, price)
+        warnings.warn(
+            "trader.close() closes the account, not the connection; if you mean that, call "
+            "trader.close_account()",
+            stacklevel=2,
+        )
+        return await self.close_account()
 
     def statistics(self) -> TraderStatistics:
         """Return counts of sent and re-signed envelopes, nonce collisions, and HTTP requests."""

@@ -150,7 +150,8 @@ class Viewer(Listener, AccountOrderQueries, MarketDataQueries, ViewerFeatures):
 
     async def query(self, query: Query[Response], **parameters: Any) -> Response:
         """Run a query that a feature declares, and return the node's response unchanged."""
-        return await Namespace(self)._query(query, **parameters)
+        path, rest = query.request(parameters)
+        return await self._nodes.get(path, query.response, **rest)
 
     async def status(self) -> views.Status:
         """Return the status of the connected node, and load any parameters that have changed."""

@@ -10,7 +10,6 @@ strategy, rely on it. A test holds each field to that of the answer.
 
 import msgspec
 
-from outcry.aliases import keep_released_names
 from outcry.answers.accounts import BalanceView, KeyView, RestingNameView, StandingView
 from outcry.answers.files import Files
 from outcry.answers.markets import CollectedView, LaterTokenView
@@ -275,6 +274,3 @@ class FeesView(msgspec.Struct, frozen=True):
     company: str
     collected: list[CollectedView]
     later_collected: list[CollectedView] = []
-
-
-keep_released_names(__name__)

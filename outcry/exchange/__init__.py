@@ -10,7 +10,6 @@ No clock, no randomness, no I/O: the same blocks give the same events and roots 
 
 from typing import TYPE_CHECKING
 
-from outcry.aliases import keep_released_names
 from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:  # traders need its types, and not the engine
@@ -57,5 +56,3 @@ if TYPE_CHECKING:  # traders need its types, and not the engine
     from outcry.features.staking.rules.stakes import StakingStatistics as StakingStatistics
 else:
     __getattr__, __dir__ = lazy_exports.as_imported(__name__)
-
-keep_released_names(__name__)

@@ -146,8 +146,6 @@ class Exchange(Queries):
         self._rollup_schedule = context.get(LightRollups) or self.rollups
         self.triggers = context.the(Triggers)
 
-    go_over_to = upgrade_to  # its released name
-
     # ---- blocks -------------------------------------------------------------------------------
 
     def apply(self, block: BlockInput) -> BlockResult:

@@ -17,7 +17,6 @@ from __future__ import annotations
 from collections import Counter
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from outcry.aliases import keep_released_hooks
 from outcry.exchange.due import NEVER
 from outcry.exchange.types.reports import NONE_OWED
 
@@ -73,10 +72,6 @@ class Feature:
 
     def __init__(self, context: ExchangeContext) -> None:
         self.context = context
-
-    def __init_subclass__(cls) -> None:
-        super().__init_subclass__()
-        keep_released_hooks(cls)
 
     @classmethod
     def is_in(cls, _genesis: ExchangeGenesis) -> bool:
@@ -261,6 +256,3 @@ class Feature:
     def restore_local(self, record: Any, buffers: Sequence[Buffer]) -> None:
         """Load the feature's state from a local snapshot; otherwise like `restore`."""
         raise AssertionError(f"{type(self).__name__} has no use for {record} and {buffers}")
-
-
-keep_released_hooks(Feature)

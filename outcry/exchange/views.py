@@ -20,7 +20,6 @@ from outcry.features.staking.rules.stakes import StakingStatistics
 
 CHECKSUM_LEVELS = 25
 MERGED_LEVELS_MAX = 5_000  # of each side; deeper ones are left out, and `partial` says so
-_REQUEST = property(lambda view: view.request)  # for its released name
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,7 +80,6 @@ class WaitingView:
     limit: int
     size: int
     request: Place | Conditional
-    asked = _REQUEST
     entry: int = 0
 
 
@@ -98,7 +96,6 @@ class ParentView:
     filled: int
     until_ms: int
     request: ParentAction | AtMarket
-    asked = _REQUEST
 
 
 @dataclass(frozen=True, slots=True)
@@ -113,7 +110,6 @@ class OfferView:
     owner: bytes
     left: int
     request: Offer
-    asked = _REQUEST
 
 
 @dataclass(frozen=True, slots=True)

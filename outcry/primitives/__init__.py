@@ -7,7 +7,3 @@ Each module has a small, complete public API of its own; import it by name:
 
     digest = hashing.digest("outcry/vote/1", network, codec.encode(vote))
 """
-
-from outcry.aliases import keep_released_names
-
-keep_released_names(__name__)

@@ -22,11 +22,10 @@ ModuleHooks = tuple[Callable[[str], Any], Callable[[], list[str]]]
 _EXPORT = re.compile(r"^    from (\S+) import (?:\(\s+)?(\w+) as \2\b", re.MULTILINE)
 
 
-def as_imported(package: str, *others: str) -> ModuleHooks:
-    """Export the names that `package` and `others` import for type checkers, one on each line."""
+def as_imported(package: str) -> ModuleHooks:
+    """Export the names that `package` imports for type checkers, one on each line."""
     module = sys.modules[package]
-    files = (Path(str(one.__file__)) for one in (module, *map(import_module, others)))
-    source = "".join(file.read_text(encoding="utf-8") for file in files)
+    source = Path(str(module.__file__)).read_text(encoding="utf-8")
     origins = {name: origin for origin, name in _EXPORT.findall(source)}
     return _loader(package, lambda: origins), lambda: sorted({*vars(module), *origins})
 

@@ -14,7 +14,3 @@ ceremony    keys whose secrets nobody knows
 states      the statements, keys and provers of proven states
 checks      the worker that checks proofs for a node
 """
-
-from outcry.aliases import keep_released_names
-
-keep_released_names(__name__)

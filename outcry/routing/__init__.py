@@ -10,7 +10,6 @@
 
 from typing import TYPE_CHECKING
 
-from outcry.aliases import keep_released_names
 from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:  # `outcry --help` does without them
@@ -25,5 +24,3 @@ if TYPE_CHECKING:  # `outcry --help` does without them
     from outcry.routing.tokens import ChainToken as ChainToken
 else:
     __getattr__, __dir__ = lazy_exports.as_imported(__name__)
-
-keep_released_names(__name__)

@@ -14,7 +14,6 @@ otherwise.
 
 from typing import TYPE_CHECKING
 
-from outcry.aliases import keep_released_names
 from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:  # web3 takes a second to import, and not every part needs it
@@ -56,5 +55,3 @@ if TYPE_CHECKING:  # web3 takes a second to import, and not every part needs it
     from outcry.settlement.web3signer import Web3Signer as Web3Signer
 else:
     __getattr__, __dir__ = lazy_exports.as_imported(__name__)
-
-keep_released_names(__name__)

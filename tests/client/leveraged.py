@@ -24,7 +24,7 @@ async def with_margin(
         await trader.wait_credited(await trader.deposit("USD", "100000"))
         await trader.confirm(await trader.authorize())
         if margin:
-            await trader.confirm(await trader.add_margin("USD", margin))
+            await trader.confirm(await trader.perpetuals.add_margin("USD", margin))
         yield trader
 
 
@@ -34,6 +34,6 @@ async def move_mark(network: SingleNode, price: int) -> None:
     with trio.fail_after(DEADLINE_S):
         async with Viewer.connect(network.url) as viewer:
             wanted = "good", viewer.grid(MARKET).price(price)
-            while ((found := await viewer.perpetual(MARKET)).state, found.mark) != wanted:
+            while ((found := await viewer.perpetuals.market(MARKET)).state, found.mark) != wanted:
                 network.local.advance(1)
             assert found.index == found.mark

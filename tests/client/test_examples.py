@@ -98,21 +98,6 @@ def test_the_first_trade_is_made(network: SingleNode, examples: Path) -> None:
     assert "USD: 700 free" in told
 
 
-@each_edition("ccxt_shaped.py")
-@pytest.mark.long
-def test_the_adapter_for_ccxt_shows_a_market_and_a_balance(
-    network: SingleNode, tmp_path: Path, examples: Path
-) -> None:
-    wallet, path = Wallet.create(), tmp_path / "wallet.json"
-    wallet.save(path, "secret", light=True)
-    network.bank.fund(wallet, 10**10)
-    trio.run(prepare, network, wallet)
-    told = run(
-        examples / "ccxt_shaped.py", network.url, str(path), "BTC/USD", OUTCRY_PASSPHRASE="secret"
-    )
-    assert "'USD': 100000.0" in told
-
-
 async def clear(network: SingleNode, wallet: Wallet) -> None:
     """Leave no order behind for other tests to meet."""
     async with Trader.connect(network.url, wallet) as trader:

@@ -39,8 +39,8 @@ def told(monkeypatch):
 
 async def test_rounds_and_bids_that_make_sense_are_taken(told):
     rounds = [replace(ROUND, sale=None), ROUND]
-    assert await told(responses.RoundsView(rounds)).loan_rounds() == rounds
-    assert await told(responses.BidsView([BID])).loan_bids() == [BID]
+    assert await told(responses.RoundsView(rounds)).loans.rounds() == rounds
+    assert await told(responses.BidsView([BID])).loans.bids() == [BID]
 
 
 @pytest.mark.parametrize(
@@ -55,13 +55,13 @@ async def test_rounds_and_bids_that_make_sense_are_taken(told):
 )
 async def test_a_round_that_cannot_be_is_the_nodes_fault(told, wrong):
     with pytest.raises(NodeMisbehaved):
-        await told(responses.RoundsView([replace(ROUND, **wrong)])).loan_rounds()
+        await told(responses.RoundsView([replace(ROUND, **wrong)])).loans.rounds()
 
 
 @pytest.mark.parametrize("wrong", [{"token": 99}, {"units": -1}, {"discount_ppm": 10**400}])
 async def test_a_bid_that_cannot_be_is_the_nodes_fault(told, wrong):
     with pytest.raises(NodeMisbehaved):
-        await told(responses.BidsView([replace(BID, **wrong)])).loan_bids()
+        await told(responses.BidsView([replace(BID, **wrong)])).loans.bids()
 
 
 async def test_all_bids_are_read_page_by_page(monkeypatch):
@@ -77,9 +77,9 @@ async def test_all_bids_are_read_page_by_page(monkeypatch):
     viewer = Viewer.__new__(Viewer)  # without a genesis
     viewer.genesis = SimpleNamespace(exchange=world.exchange.genesis)
     viewer._nodes = SimpleNamespace(get=get)
-    assert [bid.discount_ppm // 10_000 for bid in await viewer.loan_bids()] == [1, 2, 3, 4, 5]
+    assert [bid.discount_ppm // 10_000 for bid in await viewer.loans.bids()] == [1, 2, 3, 4, 5]
 
 
 async def test_a_list_of_bids_that_never_ends_is_refused(told):
     with pytest.raises(NodeMisbehaved):
-        await told(responses.BidsView([BID], next=1)).loan_bids()
+        await told(responses.BidsView([BID], next=1)).loans.bids()

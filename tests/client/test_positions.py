@@ -80,7 +80,7 @@ def test_exits_only_reduce_and_wait_for_the_mark(
 
 async def test_too_much_leverage_is_refused_before_it_is_sent(unconnected: Trader) -> None:
     with pytest.raises(LeverageTooHigh, match="choose 10 or less"):
-        await unconnected.set_leverage("XOM-PERP", 11)
+        await unconnected.perpetuals.set_leverage("XOM-PERP", 11)
 
 
 @pytest.mark.long
@@ -94,26 +94,26 @@ async def test_a_stop_loss_closes_an_isolated_position_by_the_mark(network: Sing
         await maker.confirm(await maker.buy(MARKET, "0.1", MARK))
         order = trader.order(MARKET, "sell", "0.1")
         with pytest.raises(OrderRejected, match=r"needs 600 USD of margin at 10x.*--isolated 645 "):
-            await trader.confirm(await trader.isolate(order, "100", 10))
-        foreseen = await trader.preview(order, 10, "700")
-        await trader.confirm(await trader.isolate(order, "700", 10))
-        assert await trader.position(MARKET) == foreseen.after.positions[0]
-        assert (await trader.margin()).positions == []
+            await trader.confirm(await trader.perpetuals.isolate(order, "100", 10))
+        foreseen = await trader.perpetuals.preview(order, 10, "700")
+        await trader.confirm(await trader.perpetuals.isolate(order, "700", 10))
+        assert await trader.perpetuals.position(MARKET) == foreseen.after.positions[0]
+        assert (await trader.perpetuals.margin()).positions == []
 
         with pytest.raises(TriggerReached, match="above the mark, 60000"):
-            await trader.protect(MARKET, stop_loss=59_000)
-        await trader.confirm(await trader.protect(MARKET, 50_000, 63_000))
-        await trader.confirm(await trader.protect(MARKET, stop_loss=60_500))
-        waiting = await (await trader.holder_of(MARKET)).waiting_orders()
+            await trader.perpetuals.protect(MARKET, stop_loss=59_000)
+        await trader.confirm(await trader.perpetuals.protect(MARKET, 50_000, 63_000))
+        await trader.confirm(await trader.perpetuals.protect(MARKET, stop_loss=60_500))
+        waiting = await (await trader.perpetuals.holder_of(MARKET)).waiting_orders()
         assert [item.trigger for item in waiting] == [500_000, 605_000]
 
         await maker.confirm(await maker.sell(MARKET, "0.1", 61_000))
         await move_mark(network, 61_000)
         with trio.fail_after(DEADLINE_S):
-            while await trader.isolated(MARKET):
+            while await trader.perpetuals.isolated(MARKET):
                 await trio.sleep(POLL_S)
         with pytest.raises(NoPosition):
-            await trader.close_position(MARKET)
+            await trader.perpetuals.close_position(MARKET)
         lost = 100_000 * 10**4 - (await trader.balances())[0].free
         funding = lost - (100 * 10**4 + 90_000 + 91_500)  # if a minute has ended
         assert -13 <= funding <= 10**4  # at the base rate a short gets 12.5 units
@@ -157,7 +157,7 @@ async def test_a_bot_warns_once_in_each_episode(
         try:
             await move_mark(network, MARK)
             await maker.confirm(await maker.sell(MARKET, "0.1", MARK))
-            await owner.confirm(await owner.set_leverage(MARKET, 100))
+            await owner.confirm(await owner.perpetuals.set_leverage(MARKET, 100))
             await owner.confirm(await owner.buy(MARKET, "0.1"))
             with trio.fail_after(DEADLINE_S):
                 while not private.invitations:

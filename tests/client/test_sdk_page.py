@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from outcry.client import Chain, Trader, aliases
+from outcry.client import Chain, Trader
 from outcry.client.orders.outcomes import EXECUTED_DEADLINE_S, HEARD_DEADLINE_S
 from outcry.client.orders.placing import SLICE_S_DEFAULT
 from outcry.client.private_chat import Private
@@ -26,13 +26,12 @@ def test_the_reference_is_fresh(sdk_script) -> None:
 
 @pytest.mark.parametrize("real", [Trader, Chain, Private, ShieldedWallet])
 def test_the_reference_has_every_public_method(real: type) -> None:
-    released = aliases.VIEWER_METHODS | aliases.TRADER_METHODS
     public = {name for name in dir(real) if not name.startswith("_")}
     if real is Trader:
         namespaces = {"notes", "listings", "liquidity", "funds", "tokens", "routing", "crosschain"}
         namespaces |= {"marketplace", "credentials", "moderation", "pricing", "calls", "proven"}
         namespaces |= {"states", "marketdata", "governance", "keepers", "feeds", "outcomes"}
-        public = {released.get(name, name) for name in public - namespaces}
+        public -= namespaces
     entries = " ".join(line for line in PAGE.splitlines() if line.startswith("- `"))
     calls = re.findall(r"`(?:await |async with |with )?([\w.]+)[( `]", entries)
     assert public - set(calls) == set()

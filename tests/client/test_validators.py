@@ -33,10 +33,10 @@ def proven(trader: client.Trader, keys: NodeKeys, name: str) -> client.Validator
 
 async def reached(trader: client.Viewer, name: str, status: str) -> None:
     for _ in range(ROUNDS_MAX):
-        if (await trader.validator(name)).status == status:
+        if (await trader.validators.get(name)).status == status:
             return
         await trio.sleep(PAUSE_S)
-    raise AssertionError(f"{name} never was {status}: {await trader.validator(name)}")
+    raise AssertionError(f"{name} never was {status}: {await trader.validators.get(name)}")
 
 
 async def test_a_validator_joins_grows_rotates_and_leaves(network: Living) -> None:
@@ -45,18 +45,18 @@ async def test_a_validator_joins_grows_rotates_and_leaves(network: Living) -> No
     for item in (keys, following):
         network.token.run_sync_soon(network.world.add_keys, item.signing())
     async with client.Trader.connect(network.url, wallet(61)) as trader:
-        sent = await trader.authorize_staking()
+        sent = await trader.validators.authorize_staking()
         assert sent is not None
         await trader.wait_executed(sent.id)
-        assert await trader.authorize_staking() is None
+        assert await trader.validators.authorize_staking() is None
         known = (await trader.account(trader.wallet.account)).key(trader.wallet.trading.public)
         assert known is not None
         assert known.scope & client.Scope.STAKE
 
-        sent = await trader.join(proven(trader, keys, "ada"), "2000")
+        sent = await trader.validators.join(proven(trader, keys, "ada"), "2000")
         trader.check_actions(await trader.wait_executed(sent.id))
         assert (await trader.account(trader.wallet.account)).bonded == 2 * STAKE_MIN
-        sent = await trader.top_up("0.5")
+        sent = await trader.validators.top_up("0.5")
         trader.check_actions(await trader.wait_executed(sent.id))
         await reached(trader, "ada", "voting")
         found = await trader.validators()
@@ -67,21 +67,21 @@ async def test_a_validator_joins_grows_rotates_and_leaves(network: Living) -> No
 
         changed = NodeKeys(**{**vars(following), "evm": keys.evm})
         with network.holding_epochs():
-            sent = await trader.rotate_keys(proven(trader, changed, "ada"))
+            sent = await trader.validators.rotate_keys(proven(trader, changed, "ada"))
             trader.check_actions(await trader.wait_executed(sent.id))
-            pending = (await trader.validator("ada")).keys_next
+            pending = (await trader.validators.get("ada")).keys_next
             assert pending is not None
             assert pending.consensus == "0x" + following.signing().public.hex()
 
-            sent = await trader.unjail()
+            sent = await trader.validators.unjail()
             with pytest.raises(client.RefusedByNode) as refused:
                 trader.check_actions(await trader.wait_executed(sent.id))
             assert refused.value.code == "E228"
             assert "not in jail" in refused.value.sentence
 
-            sent = await trader.leave()
+            sent = await trader.validators.leave()
             trader.check_actions(await trader.wait_executed(sent.id))
-            assert (await trader.validator("ada")).status == "leaving"
+            assert (await trader.validators.get("ada")).status == "leaving"
 
 
 async def test_a_stake_is_refused_before_anything_is_signed(network: Living) -> None:
@@ -89,18 +89,18 @@ async def test_a_stake_is_refused_before_anything_is_signed(network: Living) -> 
     async with client.Trader.connect(network.url, wallet(62)) as trader:
         keys = proven(trader, create_keys(), "bea")
         with pytest.raises(StakeTooSmall, match="999 ETH is too small: a validator needs 1"):
-            await trader.join(keys, "999")
+            await trader.validators.join(keys, "999")
         with pytest.raises(InsufficientFunds, match="3000 ETH are free"):
-            await trader.join(keys, "3000.5")
+            await trader.validators.join(keys, "3000.5")
         with pytest.raises(client.AmountOffGrid):
-            await trader.join(keys, "1000.000000001")
+            await trader.validators.join(keys, "1000.000000001")
         with pytest.raises(InsufficientFunds):
-            await trader.top_up("4000")
-        assert await trader.check_stake("3000") == 3 * STAKE_MIN
+            await trader.validators.top_up("4000")
+        assert await trader.validators.check_stake("3000") == 3 * STAKE_MIN
         assert trader.statistics().envelopes_sent == 0
     async with client.Trader.connect(network.url, wallet(63)) as stranger:
         with pytest.raises(client.RefusedByNode) as refused:
-            await stranger.check_stake("2000")
+            await stranger.validators.check_stake("2000")
         assert refused.value.code == "E108"
 
 
@@ -109,9 +109,9 @@ async def test_a_key_without_the_scope_may_not_stake(network: Living) -> None:
     async with client.Trader.connect(network.url, wallet(64)) as trader:
         await trader.wait_executed((await trader.authorize(client.Scope.TRADE)).id)
         with pytest.raises(client.RefusedByNode) as refused:
-            await trader.join(proven(trader, create_keys(), "cid"), "2000")
+            await trader.validators.join(proven(trader, create_keys(), "cid"), "2000")
         assert refused.value.code == "E109"
-        sent = await trader.authorize_staking()
+        sent = await trader.validators.authorize_staking()
         assert sent is not None
         await trader.wait_executed(sent.id)
         known = (await trader.account(trader.wallet.account)).key(trader.wallet.trading.public)
@@ -122,20 +122,20 @@ async def test_a_key_without_the_scope_may_not_stake(network: Living) -> None:
 async def test_scores_and_proofs_are_read_without_a_wallet(network: Living) -> None:
     async with client.Viewer.connect(network.url) as viewer:
         for _ in range(ROUNDS_MAX):
-            found = await viewer.score("v0")
+            found = await viewer.validators.score("v0")
             if found.closed:
                 break
             await trio.sleep(PAUSE_S)
         assert 0 < found.quality <= client.SCORE_PARTS
         assert found.duties[0].name == "vote"
-        again = await viewer.score(found.operator, found.epoch)
+        again = await viewer.validators.score(found.operator, found.epoch)
         assert again == found
-        assert await viewer.evidence() == []
+        assert await viewer.validators.evidence() == []
         for who in ("nobody", "a/b?c#d", "%", "\N{PILE OF POO}"):
             with pytest.raises(client.RefusedByNode):
-                await viewer.score(who)
+                await viewer.validators.score(who)
         with pytest.raises(client.RefusedByNode) as refused:
-            await viewer.score("v0", 2**62)
+            await viewer.validators.score("v0", 2**62)
         assert refused.value.code == "E471"
 
 
@@ -147,11 +147,15 @@ def test_a_network_without_staking_is_told_from_one_with(tmp_path_factory) -> No
                 with pytest.raises(client.RefusedByNode) as refused:
                     await trader.validators()
                 assert refused.value.code == NoStaking.code
-                for act in (trader.leave, trader.unjail, trader.authorize_staking):
+                for act in (
+                    trader.validators.leave,
+                    trader.validators.unjail,
+                    trader.validators.authorize_staking,
+                ):
                     with pytest.raises(NoStaking):
                         await act()
                 with pytest.raises(NoStaking):
-                    await trader.join(proven(trader, create_keys(), "dot"), "1")
+                    await trader.validators.join(proven(trader, create_keys(), "dot"), "1")
 
         trio.run(look)
 
@@ -161,10 +165,10 @@ async def test_orders_are_sealed_to_a_validator_that_has_joined(network: Living)
     await trio.to_thread.run_sync(network.fund, Owner(62), 4 * STAKE_MIN)
     network.token.run_sync_soon(network.world.add_keys, keys.signing())
     async with client.Trader.connect(network.url, wallet(62)) as trader:
-        sent = await trader.authorize_staking()
+        sent = await trader.validators.authorize_staking()
         assert sent is not None
         await trader.wait_executed(sent.id)
-        sent = await trader.join(proven(trader, keys, "bea"), "2000")
+        sent = await trader.validators.join(proven(trader, keys, "bea"), "2000")
         trader.check_actions(await trader.wait_executed(sent.id))
         await reached(trader, "bea", "voting")
     async with client.Viewer.connect(network.url) as viewer:

@@ -56,7 +56,7 @@ async def start_load(cluster, genesis, plan, reports, task_status):
 async def good(viewer, market, mark=None):
     """A market once its price is good, and at this mark."""
     return await until(
-        lambda: viewer.perpetual(market),
+        lambda: viewer.perpetuals.market(market),
         lambda view: view.state == "good" and mark in (None, view.mark),
     )
 
@@ -82,15 +82,15 @@ async def done(trader, send):
 async def enter(trader, dollars, market=BTC):
     """Margin, and the highest leverage."""
     await together(
-        done(trader, lambda: trader.add_margin("USD", dollars)),
-        done(trader, lambda: trader.set_leverage(market, 100)),
+        done(trader, lambda: trader.perpetuals.add_margin("USD", dollars)),
+        done(trader, lambda: trader.perpetuals.set_leverage(market, 100)),
     )
 
 
 async def trade(taker, lots, maker, market=BTC):
     """`taker` buys `lots` at the mark, below 0 sells them; `maker` was there first."""
     view = await good(taker, market)
-    goal = lots_held(await taker.margin(), market) + lots
+    goal = lots_held(await taker.perpetuals.margin(), market) + lots
 
     def send(trader, size, lifetime):
         side = Side.BUY if size > 0 else Side.SELL
@@ -98,7 +98,7 @@ async def trade(taker, lots, maker, market=BTC):
         return done(trader, lambda: trader.batch([order]))
 
     with trio.fail_after(WAIT_S):
-        while lots_held(await taker.margin(), market) != goal:
+        while lots_held(await taker.perpetuals.margin(), market) != goal:
             if not await maker.orders(market):
                 await send(maker, -lots, Lifetime.GTC)
             await send(taker, lots, Lifetime.IOC)

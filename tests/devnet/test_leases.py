@@ -31,7 +31,7 @@ async def test_a_leased_file_outlives_its_node_and_a_keeper(outcry_clusters, tmp
         """Who has to keep the file, once they all do, and `but` is none of them any more."""
         with trio.fail_after(EPOCHS_WAITED * EPOCH_S):
             while True:
-                (lease,) = (await viewer.leases_of(account)).leases
+                (lease,) = (await viewer.leases.of(account)).leases
                 names = set(lease.keepers)
                 if len(names) == 3 and but not in names and all([await has(n) for n in names]):
                     return names
@@ -40,7 +40,7 @@ async def test_a_leased_file_outlives_its_node_and_a_keeper(outcry_clusters, tmp
     async def wait_shown(viewer, name):
         with trio.fail_after(EPOCHS_WAITED * EPOCH_S):
             while True:
-                duties = {duty.name: duty for duty in (await viewer.score(name)).duties}
+                duties = {duty.name: duty for duty in (await viewer.validators.score(name)).duties}
                 if duties["store"].hits:
                     return
                 await trio.sleep(1)
@@ -52,7 +52,7 @@ async def test_a_leased_file_outlives_its_node_and_a_keeper(outcry_clusters, tmp
         await trader.wait_credited(await trader.deposit("XOM", "10"))
         await trader.wait_executed((await trader.authorize()).id)
         kept = await trader.put_file(tmp_path / "file")
-        leased = await trader.lease_file(tmp_path / "file", 3_600)
+        leased = await trader.leases.lease_file(tmp_path / "file", 3_600)
         trader.check_actions(await trader.wait_executed(leased.id))
         before = await keepers(trader)
         assert before < validators

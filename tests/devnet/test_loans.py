@@ -40,12 +40,12 @@ pytestmark = [pytest.mark.cluster, pytest.mark.long]
 
 async def lend(trader):
     await trader.confirm(await trader.shield("USD", 20_001))
-    await trader.purse(trader.wallet).lend(20_000)
+    await trader.notes.wallet(trader.wallet).lend(20_000)
 
 
 async def borrow(trader, dollars):
     """On one ETH, in a new position."""
-    purse = trader.purse(trader.wallet)
+    purse = trader.notes.wallet(trader.wallet)
     await trader.confirm(await trader.shield("ETH", 2))
     number = (await purse.open_position()).number
     await purse.pledge("ETH", 1, position=number)
@@ -54,7 +54,7 @@ async def borrow(trader, dollars):
 
 async def wallet_of(trader):
     wallet = Wallet(SpendingKey.of(trader.wallet.evm.secret).viewing)
-    wallet.read(await trader.pool_log())
+    wallet.read(await trader.notes.log())
     return wallet
 
 
@@ -85,7 +85,7 @@ async def test_a_crash_is_liquidated_in_rounds_although_their_first_finder_is_ki
 async def dishonest_loans(borrower, carrier):
     """What a borrower might try with a healthy position, its last; each with its fault."""
     key, wallet = SpendingKey.of(borrower.wallet.evm.secret), await wallet_of(borrower)
-    loans, fee = await borrower.loans(), (await borrower.pool()).tokens[USD_TOKEN].fee
+    loans, fee = await borrower.loans(), (await borrower.notes.pool()).tokens[USD_TOKEN].fee
     basis, position = Basis.of(quote_in(loans), is_good=True), wallet.positions()[-1].now
 
     def proved(intent, **lie):
@@ -140,11 +140,11 @@ async def test_real_validators_refuse_attacks_and_anybody_takes_what_is_exposed(
                 assert await refusal(cheat, action) == fault.code, attack.__name__
             for action, code in await dishonest_loans(borrower, cheat.address):
                 assert await refusal(cheat, action) == code
-            assert (await cheat.loan_rounds(), await lender.liquidate_exposed()) == ([], 0)
+            assert (await cheat.loans.rounds(), await lender.loans.liquidate_exposed()) == ([], 0)
 
             assert await refusal(cheat, Expose([to_word(weak[0].secret)])) is None
             assert await until(lender.liquidate_exposed) == 1
-            (held,) = await lender.loan_rounds()
+            (held,) = await lender.loans.rounds()
             assert (held.is_single, held.finder) == (True, "0x" + lender.address.hex())
             height = (await lender.status()).height
         assert agreed(await roots_at(cluster, height), height).holds
@@ -171,4 +171,4 @@ async def test_a_validator_that_joins_reads_older_positions_and_one_that_left_no
         assert await watched(cluster, "v0") == 1
         await move(cluster, lender, ETH, "2400")
     async with Viewer.connect(running_nodes(cluster)) as viewer:
-        assert [one.positions for one in await until(viewer.loan_rounds)] == [2]
+        assert [one.positions for one in await until(viewer.loans.rounds)] == [2]

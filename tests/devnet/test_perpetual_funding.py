@@ -34,11 +34,15 @@ ALIVE = ["v0", "v1", "v2", "v3"]
 
 async def received(trader):
     """The funding that an account has received, and what the formula makes of the instalments."""
-    margin = await trader.margin()
-    trades = [one for one in await trader.margin_history(BTC, limit=ROWS) if one.kind == "trade"]
+    margin = await trader.perpetuals.margin()
+    trades = [
+        one
+        for one in await trader.perpetuals.margin_history(BTC, limit=ROWS)
+        if one.kind == "trade"
+    ]
     summed = sum(
         fill.size * one.rate_ppm * one.mark * TICK_UNITS
-        for one in await trader.funding(BTC, limit=ROWS)
+        for one in await trader.perpetuals.funding(BTC, limit=ROWS)
         for fill in trades
         if fill.height < one.height <= margin.height  # a block pays before it trades
     )
@@ -54,7 +58,7 @@ async def funding(cluster, alice, bob, carol, bidder):
     await trade(alice, 33, carol)
     await done(bidder, lambda: bidder.buy(BTC, "1", "62700"))  # 4.5% above the mark
     await until(
-        lambda: alice.funding(BTC, limit=3),
+        lambda: alice.perpetuals.funding(BTC, limit=3),
         lambda found: [one.rate_ppm for one in found] == [RATE_PPM_MAX] * 3,
     )
     await done(bidder, bidder.cancel_all)
@@ -62,8 +66,8 @@ async def funding(cluster, alice, bob, carol, bidder):
         got, formula = await received(trader)
         assert got == formula
         assert got * lots < 0
-        assert (await trader.position(BTC)).size == lots
-    funds = await alice.insurance()
+        assert (await trader.perpetuals.position(BTC)).size == lots
+    funds = await alice.perpetuals.insurance()
     assert funds.margins + funds.pots == funds.held
 
 
@@ -92,20 +96,23 @@ async def crash_without_enough_reports(cluster, seller, buyer, file):
         set_fault(cluster.layout, "v3", "stuck")
         await crash.says("Reports that do not count: v3 (old), v4 (")
         await crash.says("liquidations wait: BTC-PERP is stale. Only 60% of the validators' power")
-        stale, before = await buyer.perpetual(BTC), await buyer.liquidations(BTC, limit=1)
+        stale, before = (
+            await buyer.perpetuals.market(BTC),
+            await buyer.perpetuals.liquidations(BTC, limit=1),
+        )
         trades = await count_trades(buyer, SPOT)
         await done(seller, lambda: seller.sell(SPOT, "1", "1"))
         await done(buyer, lambda: buyer.buy(SPOT, "1", "2"))
         assert await count_trades(buyer, SPOT) > trades
         await crash.says("\n  2")  # its line for a time of 20 s or more
-        now = await buyer.perpetual(BTC)
+        now = await buyer.perpetuals.market(BTC)
         assert now.state in ("stale", "halted")
         assert now.mark == stale.mark
-        assert await buyer.liquidations(BTC, limit=1) == before
+        assert await buyer.perpetuals.liquidations(BTC, limit=1) == before
         await says(cluster, "source", "v3", "ok")
         await crash.ends()
     report = whole_report(file, ALIVE)
-    assert await buyer.liquidations(BTC, limit=1) != before
+    assert await buyer.perpetuals.liquidations(BTC, limit=1) != before
     assert {one["name"] for one in report["liquidations"]} >= {"crowd loser 1", "crowd loser 2"}
     assert (report["markets"][0]["after"], report["markets"][0]["resting"]) == ("38880", 0)
 

@@ -50,7 +50,7 @@ async def entry_of_a_payment(cluster, name):
     """One of the scenario's people pays itself, and asks no other node than this one."""
     async with Viewer.connect(cluster.node(name).api) as viewer:
         await until(viewer.status, lambda status: status.ready)
-        purse = viewer.purse(wallet_of("private payer 0", viewer.network))
+        purse = viewer.notes.wallet(wallet_of("private payer 0", viewer.network))
         return (await purse.pay("USD", "0.01", purse.address)).movement.entry
 
 

@@ -18,7 +18,7 @@ async def test_two_people_talk_and_trade_through_different_nodes(
     monkeypatch.setenv("OUTCRY_PASSPHRASE", "two people")
     for number, name in ((4, "ann"), (5, "ben")):
         async with funded(number, node="v0") as trader:
-            await trader.wait_executed((await trader.take_name(name)).id)
+            await trader.wait_executed((await trader.names.take(name)).id)
         wallet = Wallet.from_hex(state.traders[number].evm_secret)
         wallet.save(tmp_path / f"{name}.json", "two people", light=True)
 

@@ -189,10 +189,10 @@ async def trade_perpetuals(cluster):
         with trio.fail_after(WAIT_S):
             while {market.state for market in await alice.perpetuals()} != {"good"}:
                 await trio.sleep(0.2)
-        assert (await alice.perpetual("BTC-PERP")).mark == 610_000
+        assert (await alice.perpetuals.market("BTC-PERP")).mark == 610_000
         for trader, order in ((alice, alice.buy), (bob, bob.sell)):
             await trader.perpetuals()
-            await trader.confirm(await trader.add_margin("USD", "500"))
+            await trader.confirm(await trader.perpetuals.add_margin("USD", "500"))
             await trader.confirm(await order("BTC-PERP", size="0.01", price="61000"))
 
 
@@ -242,4 +242,4 @@ async def test_a_network_goes_over_to_a_newer_release_without_a_stop(cluster, ne
     await assert_one_history(cluster)
     async with connected(cluster, 0) as alice:
         await alice.perpetuals()
-        assert (await alice.position("BTC-PERP")).size == 10
+        assert (await alice.perpetuals.position("BTC-PERP")).size == 10

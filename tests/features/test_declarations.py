@@ -81,14 +81,6 @@ def test_each_action_declares_a_weight_of_its_own():
     assert [kind.__name__ for kind in FEATURE_OF if vars(kind).get("weight", 0) < 1] == []
 
 
-def test_a_hook_is_called_under_its_released_name():
-    class Released(Feature):
-        def in_care(self):
-            return {0: 5}
-
-    assert Released(None).custodied_units() == {0: 5}
-
-
 def test_no_two_events_share_a_tag():
     kinds = [*Event.__subclasses__(), *AccountEvent.kinds().values()]
     tags = [kind.__struct_config__.tag for kind in kinds if kind.__module__.startswith("outcry.")]

@@ -45,7 +45,7 @@ def test_a_restarted_node_has_the_community_rooms_in_its_chat(tmp_path):
         synchronous.Trader.connect(node.url, node.wallet(USD=100, XOM=10_000)) as trader,
     ):
         trader.confirm(trader.authorize())
-        trader.confirm(trader.set_room("lounge"))
+        trader.confirm(trader.rooms.set_room("lounge"))
     config, passphrase = node.log.with_name("config.toml"), Layout(tmp_path).passphrase.read_text()
     with LocalNode(config, passphrase, vault=False) as again:
         assert "#lounge" in again._validator.node.chat.rooms

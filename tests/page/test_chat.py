@@ -73,7 +73,7 @@ def fresh(word):
 
 def open_room(owner, **settings):
     room = fresh("room")
-    owner.confirm(owner.set_room(room, **settings))
+    owner.confirm(owner.rooms.set_room(room, **settings))
     return f"#{room}"
 
 

@@ -59,7 +59,7 @@ def test_a_position_is_followed_until_a_bid_buys_what_is_seized_of_it(cluster, s
         trader.confirm(trader.authorize(Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW))
         trader.confirm(trader.shield("USD", "20000"))
         trader.confirm(trader.shield("BTC", "1"))
-        purse = trader.purse(owner)
+        purse = trader.notes.wallet(owner)
         key = purse.viewing_key
         show_positions(page, key)
         purse.lend("10000")

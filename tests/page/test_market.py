@@ -54,7 +54,7 @@ def taker(people):
 def symbol(people, maker):
     """A new spot market, in which nobody else trades."""
     name = f"XOM-USD{10_000 + secrets.randbelow(90_000)}"
-    maker.confirm(maker.open_market(name, price_step="0.01", size_step="1"))
+    maker.confirm(maker.listings.open_market(name, price_step="0.01", size_step="1"))
     for trader, _ in people:
         trader.markets()
     return name
@@ -354,12 +354,12 @@ def test_a_perpetual_market_shows_its_mark_exits_and_liquidations(cluster, sign_
         expect(figure(page, "Index")).to_have_text(at(100))
         expect(figure(page, "Funding")).to_have_text(re.compile(r"\d\.\d{4}% (1:)?\d\d:\d\d"))
         expect(page.locator(".market-state")).to_be_empty()
-        maker.confirm(maker.add_margin("USD", "1000"))
-        trader.confirm(trader.add_margin("USD", round(start * 11, 2)))
-        trader.confirm(trader.set_leverage(market, 10))
+        maker.confirm(maker.perpetuals.add_margin("USD", "1000"))
+        trader.confirm(trader.perpetuals.add_margin("USD", round(start * 11, 2)))
+        trader.confirm(trader.perpetuals.set_leverage(market, 10))
         place(maker, market, f"sell 100 {at(100)}")
         place(trader, market, f"buy 100 {at(100)}")
-        trader.confirm(trader.protect(market, take_profit=at(104), stop_loss=at(80)))
+        trader.confirm(trader.perpetuals.protect(market, take_profit=at(104), stop_loss=at(80)))
         page.get_by_role("button", name="Fit orders").click()
         expect(page.get_by_role("slider", name="Take-profit 100")).to_be_visible()
         stop = page.get_by_role("slider", name="Stop-loss 100")

@@ -240,7 +240,7 @@ def test_any_account_can_be_watched_and_a_wallet_need_not_announce_itself(cluste
     name = f"w{wallet.address[2:12].lower()}"
     with Trader.connect(cluster.state.nodes[0].api, Wallet.from_hex(wallet.secret)) as owner:
         owner.wait_executed(owner.authorize(Scope.TRANSFER | Scope.CHAT).id)
-        owner.wait_executed(owner.take_name(name).id)
+        owner.wait_executed(owner.names.take(name).id)
     page = visit(before=lambda page: install(page, wallet, announced=False))
     bar, dialog = page.get_by_role("banner"), page.get_by_role("dialog")
     button(bar, "Connect").click()

@@ -69,7 +69,7 @@ def with_history(cluster):
     ):
         for trader in (owner, other):
             trader.confirm(trader.authorize(Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW))
-            trader.confirm(trader.add_margin("USD", "5000"))
+            trader.confirm(trader.perpetuals.add_margin("USD", "5000"))
         owner.confirm(owner.withdraw("USD", "123.45"))
         buy(cluster, owner, other, SPOT, "10", 10_000)
         buy(cluster, owner, other, PERPETUAL, "0.01", wait_until(lambda: good_mark(cluster)))

@@ -26,7 +26,7 @@ def wallets(cluster):
 @pytest.fixture(scope="module")
 def maker(cluster, wallets):
     with program(cluster, next(wallets)) as trader:
-        trader.confirm(trader.add_margin("USD", "9000"))
+        trader.confirm(trader.perpetuals.add_margin("USD", "9000"))
         yield trader
 
 
@@ -116,7 +116,7 @@ def test_a_newcomer_opens_protects_and_closes_a_position(sign_in, wallets, maker
 def test_closing_at_a_bad_price_has_to_be_accepted(cluster, sign_in, wallets, mark):
     wallet = next(wallets)
     with program(cluster, wallet) as trader:
-        trader.confirm(trader.add_margin("USD", "2000"))
+        trader.confirm(trader.perpetuals.add_margin("USD", "2000"))
         trader.confirm(trader.buy(MARKET, "1", mark + CENT))
     page = sign_in(wallet=wallet, path=PATH)
     position, dialog = rows(page, "Positions"), page.get_by_role("dialog")

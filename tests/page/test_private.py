@@ -84,7 +84,7 @@ def heard(page, private, room, text):
 def test_a_browser_begins_a_talk_with_the_sdk(visit, cluster, terminal, tmp_path):
     alice, bob = funded_many(cluster.layout, 2, FUNDS)
     (trader, private), name, room = terminal(bob), f"bob_{token_hex(4)}", f"@{alice.address}"
-    trader.wait_executed(trader.take_name(name).id)
+    trader.wait_executed(trader.names.take(name).id)
     page = enter(visit, alice)
 
     address_to(page, "0x" + token_hex(20))

@@ -23,7 +23,7 @@ COSTS = 20 * USD  # at most: fees, and what her reward has paid to others
 def scene(tmp_path_factory):
     """Her holdings in the middle of a move between the ledgers, and the exchange at rest."""
     with network(tmp_path_factory.mktemp("network")) as node, invested(node) as ann:
-        ann.confirm(ann.open_market("ETH-USD", price_step="0.1", size_step="0.00001"))
+        ann.confirm(ann.listings.open_market("ETH-USD", price_step="0.1", size_step="0.00001"))
         ann.confirm(ann.validators.delegate("v0", 5_000))
         at_ms, index = (node.time_ms // DAY_MS + 2) * DAY_MS, ann.grid("BTC-PERP").market
         ann.confirm(ann.batch([OpenIndexOutcome(index, at_ms, 1, USD)]))

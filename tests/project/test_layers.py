@@ -101,10 +101,10 @@ def test_an_import_from_a_higher_layer_is_refused(tmp_path: Path, package: str, 
 
 
 def test_the_core_imports_no_further_feature() -> None:
-    """Protocol versions and released names have to list features. Devnets, swaps and the
+    """Protocol versions and the SDK's exports have to list features. Devnets, swaps and the
     connector are no part of the core: they are programs that use features."""
     allowed = "features/", "devnet/", "routing/", "connector/"
-    allowed += "exchange/protocol/", "client/aliases.py"
+    allowed += "exchange/protocol/", "client/__init__.py"
     found = []
     for path in PRODUCT:
         if not str(path).startswith(allowed):

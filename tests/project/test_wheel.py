@@ -79,7 +79,7 @@ def test_the_wheel_holds_the_packages_and_nothing_else(contents: set[str]) -> No
     top = {name.split("/")[0] for name in contents if ".dist-info/" not in name}
     assert top == {"outcry"}
     inside = {name.split("/")[1] for name in contents if name.startswith("outcry/")}
-    assert inside == {"__init__.py", "__compiled__", "aliases.py", "talk.py", "py.typed", *PACKAGES}
+    assert inside == {"__init__.py", "__compiled__", "talk.py", "py.typed", *PACKAGES}
 
 
 def test_the_wheel_holds_every_file_that_a_package_needs(contents: set[str]) -> None:

@@ -1,4 +1,4 @@
-"""What programs were written for goes on: the SDK, the commands, the routes of nodes."""
+"""The SDK, commands and routes that the newest release's manual shows are still there."""
 
 import json
 import subprocess
@@ -12,24 +12,25 @@ import pytest
 from outcry.node.api.application import DOCUMENT
 from tests.released.openapi_changes import narrowed
 from tests.released.protocol import exports, protocol
-from tests.released.stored_network import FIRST_RELEASE, HERE, RELEASES
-from tests.released.surface import gone
+from tests.released.stored_network import HERE, RELEASES
 
 ROOT = Path(__file__).resolve().parents[2]
+RELEASE = HERE / RELEASES[-1]
 
 
-@pytest.mark.parametrize("release", RELEASES)
 @pytest.mark.process
 @pytest.mark.essential
-def test_no_name_argument_command_or_option_is_gone(release: str) -> None:
-    command = [sys.executable, HERE / "surface.py", HERE / release / "surface.json"]
+def test_no_name_argument_command_or_option_is_gone() -> None:
+    command = [sys.executable, HERE / "surface.py", RELEASE / "surface.json"]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     assert (done.stdout, done.returncode) == ("nothing is gone\n", 0), done.stderr
 
 
-@pytest.mark.parametrize("release", sorted({*RELEASES} - {FIRST_RELEASE}))  # it had neither
-def test_no_digest_of_a_version_and_no_export_of_the_web_package_is_gone(release: str) -> None:
-    assert gone(json.loads((HERE / release / "protocol.json").read_text()), protocol(ROOT)) == []
+def test_no_digest_of_a_version_and_no_export_of_the_web_package_is_gone() -> None:
+    then, now = json.loads((RELEASE / "protocol.json").read_text()), protocol(ROOT)
+    assert {number: now["versions"].get(number) for number in then["versions"]} == then["versions"]
+    for entry, names in then["exports"].items():
+        assert set(names) - set(now["exports"][entry]) == set(), entry
 
 
 def test_exports_are_found_in_all_their_forms(tmp_path: Path) -> None:
@@ -43,15 +44,8 @@ def test_exports_are_found_in_all_their_forms(tmp_path: Path) -> None:
     assert exports(tmp_path / "index.ts") == {"one", "four", *types}
 
 
-def test_what_is_gone_is_named() -> None:
-    then = {"sdk": {"Trader.buy": ["market", "size"], "Wallet": []}}
-    now = {"sdk": {"Trader.buy": ["market", "more"]}}
-    assert gone(then, now) == ["sdk: Trader.buy size", "sdk: Wallet"]
-
-
-@pytest.mark.parametrize("release", RELEASES)
-def test_every_route_answers_at_least_what_it_did(release: str) -> None:
-    then = json.loads((HERE / release / "openapi.json").read_text())
+def test_every_route_answers_at_least_what_it_did() -> None:
+    then = json.loads((RELEASE / "openapi.json").read_text())
     assert narrowed(then, json.loads(json.dumps(DOCUMENT))) == []
 
 

@@ -99,15 +99,15 @@ def test_prices_are_constant_until_they_are_set(outcry_node, trader):
     for price in range(60_100, 60_600, 100):
         outcry_node.advance(price % 7 / 10)
         outcry_node.set_price("btc", price)
-        assert trader.perpetual("BTC-PERP").mark == price * 10
+        assert trader.perpetuals.market("BTC-PERP").mark == price * 10
 
 
 def test_days_pass_in_large_steps_and_the_network_goes_on(outcry_node, trader):
     outcry_node.advance(3 * DAY_S, step=DAY_S / 4)
     assert trader.validators().epoch > 1
-    assert trader.perpetual("BTC-PERP").state == "halted"
+    assert trader.perpetuals.market("BTC-PERP").state == "halted"
     outcry_node.advance(15)
-    assert trader.perpetual("BTC-PERP").state == "good"
+    assert trader.perpetuals.market("BTC-PERP").state == "good"
     outcry_node.deposit(trader.wallet.address, USD=5)
     trader.confirm(trader.withdraw("USD", "5"))
     trader.confirm(trader.sell("XOM-USD", "10", "1"))

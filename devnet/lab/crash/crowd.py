@@ -195,7 +195,9 @@ class _Crowd:
     async def _lacking(self, wanted: Sequence[Holder]) -> dict[str, int]:
         found = {}
         for name, lots, _ in wanted:
-            found[name] = lots - lots_held(await self._members[name].margin(), self._view.symbol)
+            found[name] = lots - lots_held(
+                await self._members[name].perpetuals.margin(), self._view.symbol
+            )
         return {name: lots for name, lots in found.items() if lots}
 
     async def _offer(self) -> bool:
@@ -203,7 +205,7 @@ class _Crowd:
         lots, mode = self._lots(BACKSTOP_DOLLARS), SelfTrade.CANCEL_RESTING
         order = Place(self._view.id, self._losing, 0, lots, Lifetime.GTC, mode, "")
         await self._act(BACKSTOP, [CancelAll(self._view.id), Backstop(order)])
-        return bool((await self._members[BACKSTOP].margin()).backstops)
+        return bool((await self._members[BACKSTOP].perpetuals.margin()).backstops)
 
     async def _close(self) -> None:
         """Close positions against each other, in whichever market they are."""

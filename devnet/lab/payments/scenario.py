@@ -103,7 +103,9 @@ async def run_scenario(cluster: Cluster, scenario: Scenario, progress: Progress)
         for number, trader in enumerate(traders):
             first = number % len(relayers)
             nodes = Viewer.connect([*relayers[first:], *relayers[:first]])
-            people.append(_Person((await stack.enter_async_context(nodes)).purse(trader.wallet)))
+            people.append(
+                _Person((await stack.enter_async_context(nodes)).notes.wallet(trader.wallet))
+            )
         cheat = await stack.enter_async_context(cheating(cluster, cheater.name, DOLLAR_TOKEN))
         paying = _PaymentRun(scenario, people, cheat, progress)
         seconds = await paying.run()

@@ -53,7 +53,7 @@ async def open_shop(bots: Sequence[Trader]) -> None:
     if (await shop.member(seller.address)).profile is None:
         await seller.confirm(await shop.set_profile(about=ABOUT))
         for bot, name in zip(bots, SHOP_BOTS, strict=True):
-            await bot.take_name(name)
+            await bot.names.take(name)
 
 
 async def _publish(seller: Trader, arbiters: Sequence[bytes]) -> None:

@@ -243,7 +243,7 @@ class Private:
 
         Errors: `InvalidKey`; `RefusedByNode` (E474) for a name that nobody has.
         """
-        return await self._trader.account_of(who.removeprefix("@"))
+        return await self._trader.names.account_of(who.removeprefix("@"))
 
     async def _chat_keys(self, account: bytes, who: str) -> list[bytes]:
         """The chat keys of somebody's devices but this one."""

@@ -25,8 +25,7 @@ from typing import Any, ClassVar
 
 from anyio.from_thread import BlockingPortal
 
-from outcry.client._features import Alias, NamespaceAttribute
-from outcry.client.aliases import TraderAliases
+from outcry.client._features import NamespaceAttribute
 from outcry.client.namespace import Namespace
 from outcry.client.styles.portal import PORTALS, BlockingCall, Body
 
@@ -206,10 +205,6 @@ def _shown(real: type, name: str, member: Any, style: type[Style]) -> Any:
     """One member of a class, as its wrapper has it."""
     if isinstance(member, staticmethod):
         return member
-    if member is TraderAliases.close:
-        return _method(TraderAliases._close_position_or_account.__name__, member)
-    if isinstance(member, Alias):
-        member = getattr(real, name)
     if isinstance(member, NamespaceAttribute):
         return _WrappedNamespace(real, name)
     if isinstance(member, property):

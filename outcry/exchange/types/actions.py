@@ -8,7 +8,6 @@ from typing import Annotated, ClassVar
 
 import msgspec
 
-from outcry.aliases import keep_released_names
 from outcry.exchange.types.genesis import (
     MARKETS_ITEMS_MAX,
     TOKENS_ITEMS_MAX,
@@ -459,6 +458,3 @@ def needs_wide_markets(action: Action) -> bool:
     return (named is not None and named >= MARKETS_ITEMS_MAX) or any(
         needs_wide_markets(item) for item in inner if isinstance(item, Action)
     )
-
-
-keep_released_names(__name__)

@@ -138,10 +138,3 @@ def decode_pool_update(data: bytes) -> PoolUpdate:
     if data[:head] != MARK + found.annex.leaf():
         raise ValueError("the pool commitment does not match its leaf")
     return found
-
-
-# The released names:
-Annex = PoolCommitment
-Annexed = PoolUpdate
-encode_annex = encode_pool_update
-decode_annex = decode_pool_update

@@ -100,7 +100,3 @@ def by_slot(numbers: Sequence[int]) -> BySlot:
 def masked(prices: BySlot, counting: Sequence[bool]) -> BySlot:
     """The prices of the slots that count, and 0 for the others."""
     return by_slot([price * counts for price, counts in zip(prices, counting, strict=False)])
-
-
-# The released names:
-Deed = LoanOperation

@@ -78,7 +78,7 @@ def run(cluster, outcry, monkeypatch, tmp_path):
 async def liquidated(cluster, price):
     async with Viewer.connect(cluster.node("v0").api) as viewer:
         await move(cluster, viewer, ETH, price)
-        await until(viewer.loan_rounds, lambda rounds: rounds and rounds[0].sale)
+        await until(viewer.loans.rounds, lambda rounds: rounds and rounds[0].sale)
 
 
 def check_shape(cluster, path):

@@ -112,7 +112,7 @@ def test_an_interrupted_payment_is_finished_by_the_same_command(private, monkeyp
 def test_a_payee_waits_for_the_next_payment(net, private, monkeypatch) -> None:
     def pay() -> None:
         with Viewer.connect(net.urls) as viewer:
-            viewer.purse(private.wallet).pay("USD", "2", private.bob, memo="the new one")
+            viewer.notes.wallet(private.wallet).pay("USD", "2", private.bob, memo="the new one")
 
     private(f"pay USD 1 {private.bob}")
     lies = [replace(net.pool.view(), entries=0)]  # as if the old payment were still to come

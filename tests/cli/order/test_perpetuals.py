@@ -180,7 +180,7 @@ def test_a_halt_is_shown_beside_the_position_and_closing_waits_for_its_end(
 async def halted(network: SingleNode) -> None:
     async with Viewer.connect(network.url) as viewer:
         with trio.fail_after(30):
-            while (await viewer.perpetual(MARKET)).state != "halted":
+            while (await viewer.perpetuals.market(MARKET)).state != "halted":
                 network.local.advance(1)
 
 

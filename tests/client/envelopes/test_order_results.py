@@ -45,7 +45,7 @@ def test_a_result_names_the_order_that_was_cancelled_for_a_self_trade(trader):
     ("lifetime", "status"), [(Lifetime.GTC, "open"), (Lifetime.IOC, "unfilled")]
 )
 def test_an_isolated_order_is_found_in_its_subaccount(trader, lifetime, status):
-    sent = trader.isolate(trader.order("BTC-PERP", "buy", "0.01", 59_000, lifetime), 100)
+    sent = trader.perpetuals.isolate(trader.order("BTC-PERP", "buy", "0.01", 59_000, lifetime), 100)
     trader.confirm(sent)
     [placed] = trader.perpetuals.holder_of_order("BTC-PERP", sent.id).order_result(sent.id).placed
     assert placed.order.status == status

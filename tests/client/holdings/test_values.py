@@ -40,7 +40,7 @@ def trade(buyer, seller, market, size, price):
 
 
 def open_market(opener, other, symbol, price_step, size_step):
-    opener.confirm(opener.open_market(symbol, price_step=price_step, size_step=size_step))
+    opener.confirm(opener.listings.open_market(symbol, price_step=price_step, size_step=size_step))
     for trader in opener, other:
         trader.markets()
 

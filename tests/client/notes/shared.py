@@ -32,7 +32,7 @@ async def _viewer(net) -> AsyncIterator[Viewer]:
 
 @pytest.fixture(name="payee")
 def _payee(net, viewer):
-    return viewer.purse(net.newcomer())
+    return viewer.notes.wallet(net.newcomer())
 
 
 async def held(purse) -> int:

@@ -35,7 +35,7 @@ async def test_keys_are_fetched_checked_kept_and_prove(
     verifying = keys.development_keys()
     as_after_a_ceremony(monkeypatch)
     stages = []
-    purse = viewer.purse(net.owner(10), progress=lambda *told: stages.append(told))
+    purse = viewer.notes.wallet(net.owner(10), progress=lambda *told: stages.append(told))
 
     net.nodes[0].pool.key_file = lambda: KeyFile.read(wrong)
     with pytest.raises(faults.NoProvingKeys):
@@ -58,11 +58,11 @@ async def test_keys_are_kept_before_they_are_needed(
     monkeypatch.setattr(keys, "kept_keys", KEPT_KEYS)
     kept = kept_at(keys.development_keys())
     as_after_a_ceremony(monkeypatch)
-    assert await held(viewer.purse(net.owner(1))) == USD
+    assert await held(viewer.notes.wallet(net.owner(1))) == USD
     assert "proving_keys_missing" in caplog.text
 
     net.nodes[1].pool.key_file = lambda: KeyFile.read(file)
-    await viewer.purse(net.newcomer()).balances()
+    await viewer.notes.wallet(net.newcomer()).balances()
     assert kept.read_bytes() == file.read_bytes()
 
 

@@ -57,7 +57,7 @@ async def test_money_goes_in_to_somebody_without_an_account_and_out(net, payee) 
     alice, account = net.trader(), net.newcomer().account
     async with client.Trader.connect(net.urls, alice) as trader:
         await trader.confirm(await trader.shield("USD", "100", memo="savings"))
-        purse = trader.purse(alice)
+        purse = trader.notes.wallet(alice)
         sent = await purse.pay("usd", "12.5", payee.address, memo="invoice 17")
         assert (sent.fees, sent.begun_ms) == (FEE, None)
         assert await held(purse) == 87.5 * USD - FEE
@@ -83,7 +83,7 @@ async def test_no_request_names_the_owner_or_asks_for_its_entry(net, payee, monk
     before = net.entries
     monkeypatch.setattr(Nodes, "_attempt", listening)
     async with client.Viewer.connect(net.urls) as viewer:
-        await viewer.purse(wallet).pay("USD", "1", payee.address)
+        await viewer.notes.wallet(wallet).pay("USD", "1", payee.address)
     assert not any(wallet.account.hex() in request for request in asked)
     pages = [request.split()[2] for request in asked if "/entries" in request]
     assert pages == ["0,", f"{before},"]
@@ -91,14 +91,14 @@ async def test_no_request_names_the_owner_or_asks_for_its_entry(net, payee, monk
 
 async def test_notes_are_merged_if_two_are_too_few(net, viewer, payee) -> None:
     stages = []
-    purse = viewer.purse(net.owner(1, 1, 1, 1), progress=lambda *told: stages.append(told))
+    purse = viewer.notes.wallet(net.owner(1, 1, 1, 1), progress=lambda *told: stages.append(told))
     assert (await purse.pay("USD", "3.5", payee.address)).fees == 3 * FEE
     assert (await held(purse), await held(payee)) == (USD // 2 - 3 * FEE, 3.5 * USD)
     assert [told[1:] for told in stages if told[0] == MERGING] == [(0, 2), (1, 2)]
 
 
 async def test_equal_payments_of_one_program_are_all_made(net, viewer, payee) -> None:
-    purse = viewer.purse(net.owner(10))
+    purse = viewer.notes.wallet(net.owner(10))
     async with trio.open_nursery() as nursery:
         for _ in range(2):
             nursery.start_soon(purse.pay, "USD", "1", payee.address)
@@ -106,14 +106,14 @@ async def test_equal_payments_of_one_program_are_all_made(net, viewer, payee) ->
 
 
 async def test_a_viewing_key_reads_and_cannot_spend(net, viewer, payee) -> None:
-    reader = viewer.purse(viewer.purse(net.owner(7)).viewing_key)
+    reader = viewer.notes.wallet(viewer.notes.wallet(net.owner(7)).viewing_key)
     assert await held(reader) == 7 * USD
     with pytest.raises(faults.OnlyViewing):
         await reader.pay("USD", "1", payee.address)
 
 
 async def test_what_cannot_be_sent_is_refused_before_any_proof(net, viewer, payee) -> None:
-    purse, entries = viewer.purse(net.owner(2 * DAY_UNITS // USD)), net.entries
+    purse, entries = viewer.notes.wallet(net.owner(2 * DAY_UNITS // USD)), net.entries
     with pytest.raises(faults.NotesTooSmall, match=r"hold 200000 USD, of which 199999\.98 USD"):
         await purse.pay("USD", "200000", payee.address)
     with pytest.raises(faults.NotesTooSmall, match="hold 0 BTC"):
@@ -132,7 +132,7 @@ async def test_what_cannot_be_sent_is_refused_before_any_proof(net, viewer, paye
 
 
 async def test_a_withdrawal_that_is_not_approved_is_not_made(net, viewer) -> None:
-    purse, to = viewer.purse(net.owner(10)), net.patron.address
+    purse, to = viewer.notes.wallet(net.owner(10)), net.patron.address
     assessment = await purse.assess("USD", "1", to)
     assert Habit.SHIELDING_ACCOUNT in [caution.habit for caution in assessment.warnings]
 
@@ -151,8 +151,8 @@ async def test_an_account_carries_if_no_node_does(net, viewer, payee) -> None:
     offers(net, 0)
     offers(net, 1)
     with pytest.raises(faults.NoCarrier):
-        await viewer.purse(wallet).pay("USD", "1", payee.address)
-    sent = await viewer.purse(wallet).through_account().pay("USD", "1", payee.address)
+        await viewer.notes.wallet(wallet).pay("USD", "1", payee.address)
+    sent = await viewer.notes.wallet(wallet).through_account().pay("USD", "1", payee.address)
     assert sent.fees == NETWORK_FEE
     [wire] = net.pool.page(sent.movement.entry, 1).entries
     assert decode_entry(wire).carrier == wallet.account
@@ -168,27 +168,27 @@ async def test_a_network_without_a_pool_says_so() -> None:
     with still_node({}) as node:
         async with client.Viewer.connect(node.url) as viewer:
             with pytest.raises(faults.NoPool):
-                await viewer.purse(client.Wallet.create()).balances()
+                await viewer.notes.wallet(client.Wallet.create()).balances()
 
 
 async def test_others_check_a_payment_and_an_origin(net, viewer, payee) -> None:
-    purse, to = viewer.purse(net.owner(10)), b"r" * 20
+    purse, to = viewer.notes.wallet(net.owner(10)), b"r" * 20
     paid = (await purse.pay("USD", "1", payee.address, memo="rent")).movement.entry
-    shown = await viewer.check_payment(await payee.show(paid))
+    shown = await viewer.notes.check_payment(await payee.show(paid))
     assert (shown.units, shown.payee, shown.memo) == (USD, payee.address, "rent")
     listed = AssociationSet([net.patron.address, b"a" * 20])
     proof = await purse.show_origin((await purse.withdraw("USD", "2", to)).movement.entry, listed)
-    origin = await viewer.check_origin(proof, listed)
+    origin = await viewer.notes.check_origin(proof, listed)
     assert (origin.units, origin.account) == (2 * USD, to)
     with pytest.raises(FalseDisclosure):
-        await viewer.check_origin(proof, AssociationSet([b"a" * 20]))
+        await viewer.notes.check_origin(proof, AssociationSet([b"a" * 20]))
     with pytest.raises(faults.NoSuchEntry):
         await purse.show(net.entries)
 
 
 def test_plain_python_pays_too(net) -> None:
     with client.synchronous.Viewer.connect(net.urls) as viewer:
-        purse, payee = viewer.purse(net.owner(10)), viewer.purse(net.newcomer())
+        purse, payee = viewer.notes.wallet(net.owner(10)), viewer.notes.wallet(net.newcomer())
         assert purse.pay("USD", "1", payee.address).fees == FEE
         assert [balance.units for balance in payee.balances()] == [USD]
 
@@ -210,8 +210,8 @@ async def test_a_node_cannot_change_the_log(net, viewer, lie) -> None:
     )
     async with client.Viewer.connect(net.urls[0]) as alone:
         with pytest.raises(faults.LogUnproven):
-            await alone.purse(wallet).balances()
-    assert await held(viewer.purse(wallet)) == 3 * USD, "the next node is asked"
+            await alone.notes.wallet(wallet).balances()
+    assert await held(viewer.notes.wallet(wallet)) == 3 * USD, "the next node is asked"
 
 
 async def test_nor_name_other_keys(net) -> None:
@@ -220,25 +220,25 @@ async def test_nor_name_other_keys(net) -> None:
     net.nodes[0].pool.view = lambda: replace(told, keys=replace(told.keys, verifying=other))
     async with client.Viewer.connect(net.urls[0]) as alone:
         with pytest.raises(faults.LogUnproven, match="other keys"):
-            await alone.purse(net.newcomer()).balances()
+            await alone.notes.wallet(net.newcomer()).balances()
 
 
 async def test_nothing_is_fetched_twice(net, viewer, monkeypatch) -> None:
     monkeypatch.setattr(log, "PAGE_ENTRIES", 2)
     wallet, firsts = net.owner(1, 2, 3), []
-    await viewer.purse(wallet).balances()
+    await viewer.notes.wallet(wallet).balances()
     known = net.entries
     net.give(wallet, 4)
     net.nodes[0].pool.page = lambda first, limit: (
         firsts.append(first) or net.pool.page(first, limit)
     )
-    assert [await held(viewer.purse(wallet)) for _ in range(2)] == [10 * USD] * 2
+    assert [await held(viewer.notes.wallet(wallet)) for _ in range(2)] == [10 * USD] * 2
     assert firsts == [known]
 
 
 async def test_the_cache_shows_nothing_and_may_be_damaged(net, viewer, payee, tmp_path) -> None:
     wallet = net.owner(5)
-    await viewer.purse(wallet).pay("USD", "1", payee.address, memo="a secret memo")
+    await viewer.notes.wallet(wallet).pay("USD", "1", payee.address, memo="a secret memo")
     files = sorted(path for path in (tmp_path / "cache").rglob("*") if path.is_file())
     assert len(files) == 3
     for path in files:
@@ -246,20 +246,20 @@ async def test_the_cache_shows_nothing_and_may_be_damaged(net, viewer, payee, tm
         assert b"a secret memo" not in content
         content[Random(1).randrange(len(content))] ^= 1
         path.write_bytes(content)
-        assert await held(viewer.purse(wallet)) == 4 * USD - FEE
+        assert await held(viewer.notes.wallet(wallet)) == 4 * USD - FEE
 
 
 async def test_purses_share_the_cache_at_the_same_time(net, viewer, caplog) -> None:
     wallet = net.owner(5)
     async with trio.open_nursery() as nursery:
         for _ in range(8):
-            nursery.start_soon(viewer.purse(wallet).balances)
+            nursery.start_soon(viewer.notes.wallet(wallet).balances)
     assert "not_cached" not in caplog.text
 
 
 async def test_a_cache_that_cannot_be_written_costs_only_time(net, viewer, tmp_path) -> None:
     (tmp_path / "cache").write_text("a file")
-    assert await held(viewer.purse(net.owner(5))) == 5 * USD
+    assert await held(viewer.notes.wallet(net.owner(5))) == 5 * USD
 
 
 @pytest.mark.parametrize("swollen", [lambda entries: entries[:1], lambda _: [bytes(2_000)] * 2])
@@ -274,7 +274,7 @@ async def test_nor_feed_it_slowly_or_without_end(net, monkeypatch, swollen) -> N
     net.nodes[0].pool.page = page
     async with client.Viewer.connect(net.urls[0]) as alone:
         with pytest.raises(faults.LogUnproven):
-            await alone.purse(wallet).balances()
+            await alone.notes.wallet(wallet).balances()
     assert len(pages) == 1
 
 
@@ -289,14 +289,14 @@ async def test_nor_feed_it_slowly_or_without_end(net, monkeypatch, swollen) -> N
 )
 async def test_a_node_that_talks_nonsense_is_passed_over(net, viewer, nonsense) -> None:
     net.nodes[0].pool.view = lambda: nonsense(net.pool.view())
-    assert (await viewer.purse(net.owner(10)).withdraw("USD", "1", b"r" * 20)).fees == FEE
+    assert (await viewer.notes.wallet(net.owner(10)).withdraw("USD", "1", b"r" * 20)).fees == FEE
 
 
 async def test_a_nodes_clock_does_not_hide_a_habit(net, viewer, monkeypatch) -> None:
     wallet, told = net.owner(10), net.pool.view()
     monkeypatch.setattr(time, "time_ns", lambda: told.time_ms * 10**6)
     net.nodes[0].pool.view = lambda: replace(told, time_ms=2 * told.time_ms + 86_400_000)
-    assessment = await viewer.purse(wallet).assess("USD", "1", b"r" * 20)
+    assessment = await viewer.notes.wallet(wallet).assess("USD", "1", b"r" * 20)
     assert Habit.AT_ONCE in [caution.habit for caution in assessment.warnings]
 
 
@@ -304,7 +304,7 @@ async def test_a_nodes_clock_does_not_hide_a_habit(net, viewer, monkeypatch) -> 
 
 
 async def test_the_cheapest_carrier_is_used_and_none_that_is_too_dear(net, viewer, payee) -> None:
-    purse = viewer.purse(net.owner(10))
+    purse = viewer.notes.wallet(net.owner(10))
     offers(net, 0, fees=[9 * USD] * 3)
     assert (await purse.pay("USD", "1", payee.address)).fees == FEE
     offers(net, 1, fees=[USD] * 3)
@@ -317,7 +317,7 @@ async def test_the_fee_that_is_accepted_does_not_tell_the_amount(net, viewer, pa
     offers(net, 0, fees=[USD] * 3)
     offers(net, 1, fees=[USD] * 3)
     with pytest.raises(faults.CarrierTooDear):
-        await viewer.purse(net.owner(2_000)).pay("USD", "1000", payee.address)
+        await viewer.notes.wallet(net.owner(2_000)).pay("USD", "1000", payee.address)
 
 
 async def test_a_node_cannot_have_notes_made_public_as_a_fee(net, viewer, payee) -> None:
@@ -327,7 +327,7 @@ async def test_a_node_cannot_have_notes_made_public_as_a_fee(net, viewer, payee)
         told := net.pool.view(), tokens=[replace(one, fee=8 * USD) for one in told.tokens]
     )
     with pytest.raises(faults.CarrierTooDear):
-        await viewer.purse(wallet).through_account().pay("USD", "1", payee.address)
+        await viewer.notes.wallet(wallet).through_account().pay("USD", "1", payee.address)
 
 
 async def test_the_node_that_is_read_cannot_mark_what_another_carries(net, viewer, payee) -> None:
@@ -341,7 +341,7 @@ async def test_the_node_that_is_read_cannot_mark_what_another_carries(net, viewe
     net.nodes[0].pool.view = lambda: replace(net.pool.view(), height=10**9, carrier=None)
     carries(net, carry)
     height = net.pool.view().height
-    await viewer.purse(wallet).pay("USD", "1", payee.address)
+    await viewer.notes.wallet(wallet).pay("USD", "1", payee.address)
     assert carried == [height + LIFETIME_BLOCKS]
 
 
@@ -356,7 +356,7 @@ async def test_a_carrier_that_never_finishes_its_answer_is_left(monkeypatch) -> 
 
 
 async def test_a_memo_from_a_terminal_without_unicode_is_paid_once(net, viewer, payee) -> None:
-    sent = await viewer.purse(net.owner(10)).pay("USD", "1", payee.address, memo="caf\udce9")
+    sent = await viewer.notes.wallet(net.owner(10)).pay("USD", "1", payee.address, memo="caf\udce9")
     assert (sent.movement.memo, await held(payee)) == ("caf?", USD)
 
 
@@ -368,7 +368,7 @@ async def test_another_carrier_is_found(net, viewer, payee, refusal) -> None:
         raise refusal
 
     carries(net, refuse, [0])
-    await viewer.purse(net.owner(10)).pay("USD", "1", payee.address)
+    await viewer.notes.wallet(net.owner(10)).pay("USD", "1", payee.address)
     assert await held(payee) == USD
 
 
@@ -392,17 +392,17 @@ async def test_a_killed_program_finds_its_payment(
     viewer, payee, saved, monkeypatch, amount
 ) -> None:
     payment = "USD", amount, payee.address
-    await killed_after_sending(viewer.purse(saved()), monkeypatch, *payment)
-    found = await viewer.purse(saved()).pay(*payment)
+    await killed_after_sending(viewer.notes.wallet(saved()), monkeypatch, *payment)
+    found = await viewer.notes.wallet(saved()).pay(*payment)
     assert (found.fees, found.begun_ms is None) == (0, False)
     assert await held(payee) == found.movement.units
 
 
 async def test_after_that_the_same_is_a_new_payment(viewer, payee, saved, monkeypatch) -> None:
     payment = "USD", "1", payee.address
-    await killed_after_sending(viewer.purse(saved()), monkeypatch, *payment)
+    await killed_after_sending(viewer.notes.wallet(saved()), monkeypatch, *payment)
     for _ in range(2):
-        await viewer.purse(saved()).pay(*payment)
+        await viewer.notes.wallet(saved()).pay(*payment)
     assert await held(payee) == 2 * USD
 
 
@@ -419,12 +419,12 @@ async def test_a_carrier_that_refused_cannot_pay_later(net, viewer, payee, saved
 
     carries(net, keep)
     with pytest.raises(client.RefusedByNode):
-        await viewer.purse(saved()).pay(*payment)
+        await viewer.notes.wallet(saved()).pay(*payment)
     net.be_honest()
     net.give(saved(), 10, 11)
     offers(net, 0, fees=[fee] * 3)
     offers(net, 1, fees=[fee] * 3)
-    assert (await viewer.purse(saved()).pay(*payment)).begun_ms is None
+    assert (await viewer.notes.wallet(saved()).pay(*payment)).begun_ms is None
     with pytest.raises(client.RefusedByNode, match=r"spent|used"):
         await NodeRelayer(net.urls[0], net.carrier, FEE).carry(kept[0])
     assert await held(payee) == 9.98 * USD
@@ -437,9 +437,9 @@ async def test_a_payment_whose_notes_went_elsewhere_is_made_of_others(
         pass
 
     payment = "USD", "1", payee.address
-    await killed_after_sending(viewer.purse(saved()), monkeypatch, *payment, carry=lose)
-    await viewer.purse(saved()).pay(*payment, memo="another one, from the same note")
-    assert (await viewer.purse(saved()).pay(*payment)).begun_ms is None
+    await killed_after_sending(viewer.notes.wallet(saved()), monkeypatch, *payment, carry=lose)
+    await viewer.notes.wallet(saved()).pay(*payment, memo="another one, from the same note")
+    assert (await viewer.notes.wallet(saved()).pay(*payment)).begun_ms is None
     assert await held(payee) == 2 * USD
 
 
@@ -450,7 +450,7 @@ async def test_a_carriers_word_is_not_believed(viewer, payee, saved, monkeypatch
     monkeypatch.setattr(NodeRelayer, "carry", pretend)
     monkeypatch.setattr(spending, "SHOWN_DEADLINE_S", 0.01)
     with pytest.raises(faults.Unsettled, match="retry with the same arguments"):
-        await viewer.purse(saved()).pay("USD", "1", payee.address, memo="a secret memo")
+        await viewer.notes.wallet(saved()).pay("USD", "1", payee.address, memo="a secret memo")
     [note] = (tmp_path / "wallet.json.under-way").iterdir()
     assert "secret" not in note.read_text()
 
@@ -463,7 +463,7 @@ async def test_nor_is_its_silence(viewer, payee, saved, monkeypatch) -> None:
         raise client.NodeUnreachable(NOBODY, "it has gone")
 
     monkeypatch.setattr(NodeRelayer, "carry", fall_silent)
-    assert (await viewer.purse(saved()).pay("USD", "1", payee.address)).begun_ms is None
+    assert (await viewer.notes.wallet(saved()).pay("USD", "1", payee.address)).begun_ms is None
     assert await held(payee) == USD
 
 
@@ -472,16 +472,16 @@ async def test_nor_is_its_silence(viewer, payee, saved, monkeypatch) -> None:
 async def test_old_pages_are_read_only_on_demand_and_repaired(net, viewer, monkeypatch, tmp_path):
     monkeypatch.setattr(log, "PAGE_ENTRIES", 2)
     wallet = net.owner(*[1] * 7)
-    await viewer.purse(wallet).balances()
+    await viewer.notes.wallet(wallet).balances()
     entries, [oldest] = await viewer.notes.log(), tmp_path.rglob("log-000000")
     intact = oldest.read_bytes()
     oldest.write_bytes(b"damaged")
-    assert (await held(viewer.purse(wallet)), oldest.read_bytes()) == (7 * USD, b"damaged")
+    assert (await held(viewer.notes.wallet(wallet)), oldest.read_bytes()) == (7 * USD, b"damaged")
     assert (await viewer.notes.log(), oldest.read_bytes()) == (entries, intact)
     oldest.write_bytes(b"damaged")
     with pytest.raises(faults.CacheDamaged):
-        await viewer.purse(wallet).show(0)
-    assert (await held(viewer.purse(wallet)), oldest.read_bytes()) == (7 * USD, intact)
+        await viewer.notes.wallet(wallet).show(0)
+    assert (await held(viewer.notes.wallet(wallet)), oldest.read_bytes()) == (7 * USD, intact)
 
 
 async def test_a_damaged_cache_makes_nobody_pay_twice(viewer, payee, saved, monkeypatch) -> None:
@@ -492,8 +492,8 @@ async def test_a_damaged_cache_makes_nobody_pay_twice(viewer, payee, saved, monk
         patched.setattr(log.ProvenLog, "entry", damaged)
         for _ in range(2):
             with pytest.raises(faults.CacheDamaged):
-                await viewer.purse(saved()).pay("USD", "1", payee.address)
-    await viewer.purse(saved()).pay("USD", "1", payee.address)
+                await viewer.notes.wallet(saved()).pay("USD", "1", payee.address)
+    await viewer.notes.wallet(saved()).pay("USD", "1", payee.address)
     assert await held(payee) == USD
 
 
@@ -501,9 +501,9 @@ async def test_a_damaged_cache_makes_nobody_pay_twice(viewer, payee, saved, monk
 async def test_an_unusable_record_stops_a_payment(viewer, payee, saved, monkeypatch, tmp_path):
     payment, folder = ("USD", "1", payee.address), tmp_path / "wallet.json.under-way"
     with full_disk(folder), pytest.raises(RecordUnusable):
-        await viewer.purse(saved()).pay(*payment)
-    await killed_after_sending(viewer.purse(saved()), monkeypatch, *payment)
+        await viewer.notes.wallet(saved()).pay(*payment)
+    await killed_after_sending(viewer.notes.wallet(saved()), monkeypatch, *payment)
     with damaged(folder), pytest.raises(RecordUnusable):
-        await viewer.purse(saved()).pay(*payment)
-    await viewer.purse(saved()).pay(*payment)
+        await viewer.notes.wallet(saved()).pay(*payment)
+    await viewer.notes.wallet(saved()).pay(*payment)
     assert await held(payee) == USD

@@ -41,7 +41,10 @@ def count_work(monkeypatch) -> Counter:
 
 async def rescans(viewer, wallet, units: int) -> bool:
     stages = set()
-    assert await held(viewer.purse(wallet, progress=lambda stage, *_: stages.add(stage))) == units
+    assert (
+        await held(viewer.notes.wallet(wallet, progress=lambda stage, *_: stages.add(stage)))
+        == units
+    )
     return SCANNING in stages
 
 
@@ -56,11 +59,11 @@ async def test_a_start_and_a_payment_cost_the_same_at_ten_times_the_age(
         wallet = net.owner(10)
         while net.entries < age:
             net.owner(*[1] * min(PAGE_ENTRIES, age - net.entries))
-        await viewer.purse(wallet).balances()
+        await viewer.notes.wallet(wallet).balances()
         net.owner(1, 1, 1, 1)
         with monkeypatch.context() as patched:
             costs.append(count_work(patched))
-            await viewer.purse(wallet).pay("USD", "1", payee.address)
+            await viewer.notes.wallet(wallet).pay("USD", "1", payee.address)
     young, old = costs
     assert old.pop("nodes hashed") <= young.pop("nodes hashed") + 2  # by the leaves' alignment
     assert old == pytest.approx(young, rel=0.01)
@@ -71,19 +74,19 @@ async def test_a_file_of_another_release_costs_one_scan(net, viewer, monkeypatch
     wallet = net.owner(5)
     with monkeypatch.context() as patched:
         patched.setattr(scanning, "_SAVING", "saved wallet/3")
-        await viewer.purse(wallet).balances()
+        await viewer.notes.wallet(wallet).balances()
     assert [await rescans(viewer, wallet, 5 * USD) for _ in range(2)] == [True, False]
 
 
 async def test_a_program_that_another_overtakes_does_not_scan_again(net, viewer, monkeypatch):
     wallet, catch_up = net.owner(5), log.ProvenLog.catch_up
-    await viewer.purse(wallet).balances()
+    await viewer.notes.wallet(wallet).balances()
 
     async def overtaken(pool):
         view = await catch_up(pool)
         monkeypatch.setattr(log.ProvenLog, "catch_up", catch_up)
         net.owner(1)
-        await viewer.purse(wallet).balances()
+        await viewer.notes.wallet(wallet).balances()
         return view
 
     monkeypatch.setattr(log.ProvenLog, "catch_up", overtaken)

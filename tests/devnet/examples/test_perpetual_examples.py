@@ -56,7 +56,7 @@ class Stage:
         """Each account as (cash, value, lots)."""
         found = {}
         for name in accounts:
-            margin = await self.traders[name].margin()
+            margin = await self.traders[name].perpetuals.margin()
             found[name] = margin.cash, margin.value, sum(one.size for one in margin.positions)
         assert found == {
             name: (units(cash), units(value), lots)
@@ -67,8 +67,10 @@ class Stage:
 
     async def take_out(self, names, insurance, fees):
         """All take everything out, and leave so much behind."""
-        rich = [one for one in self(names) if (await one.margin()).cash]
-        await together(*(done(one, lambda one=one: one.remove_margin("USD")) for one in rich))
+        rich = [one for one in self(names) if (await one.perpetuals.margin()).cash]
+        await together(
+            *(done(one, lambda one=one: one.perpetuals.remove_margin("USD")) for one in rich)
+        )
         await self.shows(insurance, fees, **dict.fromkeys(names.split(), ("0", "0", 0)))
         assert (await count_now(self.viewer)).held == 0
 
@@ -127,11 +129,11 @@ async def partial_liquidation(stage):
     alice, bob, carol = stage("alice bob carol")
     await stage.begin(insurance=100_000)
     await together(enter(alice, 900), enter(bob, 9_000), enter(carol, 9_000))
-    await done(carol, lambda: carol.backstop(BTC, "buy", "0.185"))
+    await done(carol, lambda: carol.perpetuals.backstop(BTC, "buy", "0.185"))
     await trade(alice, 1_000, bob)
     await stage.shows("100,012", "108", alice=("810", "810", 1_000), bob=("8,970", "8,970", -1_000))
     await stage.move("59500")
-    await until(lambda: carol.position(BTC))
+    await until(lambda: carol.perpetuals.position(BTC))
     await stage.shows(
         "100,012.548071",
         "112.932647",
@@ -139,7 +141,7 @@ async def partial_liquidation(stage):
         bob=("8,970", "9,470", -1_000),
         carol=("8,994.519282", "9,040.584282", 185),
     )
-    (last,) = await carol.liquidations(BTC, limit=1)
+    (last,) = await carol.perpetuals.liquidations(BTC, limit=1)
     assert (last.side, last.size, last.price, last.deleveraged) == ("sell", 185, 592_510, False)
     await stage.move("61000")
     await trade(alice, -815, bob)
@@ -151,7 +153,7 @@ async def a_wrong_source_moves_nothing(stage):
     viewer, layout = stage.viewer, stage.cluster.layout
 
     async def report():
-        (market,) = [one for one in (await viewer.oracle()).markets if one.market == BTC]
+        (market,) = [one for one in (await viewer.perpetuals.oracle()).markets if one.market == BTC]
         assert (market.index, market.mark) == (600_000, 600_000)
         return next(one for one in market.reports if one.validator == "v2")
 
@@ -175,7 +177,7 @@ async def collateral_is_sold(stage):
     heidi, ivan = stage("heidi ivan")
     await together(stage.begin(insurance=5_000), stage.move("3000", ETH))
     await together(enter(heidi, 100, ETH), enter(ivan, 3_000, ETH))
-    await done(heidi, lambda: heidi.add_margin("BTC", "0.02"))
+    await done(heidi, lambda: heidi.perpetuals.add_margin("BTC", "0.02"))
     await trade(heidi, 1_000, ivan, ETH)
     await stage.shows(
         "5,000.6", "5.4", heidi=("95.5", "95.5", 1_000), ivan=("2,998.5", "2,998.5", -1_000)
@@ -184,7 +186,7 @@ async def collateral_is_sold(stage):
     await stage.shows(
         "4,943.6", "5.4", heidi=("152.5", "2.5", 1_000), ivan=("2,998.5", "3,148.5", -1_000)
     )
-    assert [one.units for one in (await heidi.margin()).collateral] == [19 * BTC_LOT]
+    assert [one.units for one in (await heidi.perpetuals.margin()).collateral] == [19 * BTC_LOT]
     assert (await count_now(heidi)).bought["BTC"] == BTC_LOT
 
 
@@ -195,7 +197,7 @@ async def a_liquidation_rests(stage):
     await trade(judy, 1_000, ken)
     await stage.move("56000")  # by more than 5%, so that a rollup block is due
     await until(lambda: judy.orders(BTC))
-    margin = await judy.margin()
+    margin = await judy.perpetuals.margin()
     assert (margin.value, margin.maintenance) == (units("250"), units("310"))
     assert margin.health == "liquidating"
     in_margins = {
@@ -218,7 +220,7 @@ async def a_liquidation_rests(stage):
             return {owner: list(held) for owner, held in found if owner in owed}
 
         await until(published, lambda found: found == owed)
-    assert (await judy.position(BTC)).size == 1_000
+    assert (await judy.perpetuals.position(BTC)).size == 1_000
     return owed
 
 

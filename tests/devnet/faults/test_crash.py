@@ -58,7 +58,7 @@ async def nothing_is_left_of(cluster, size):
     async with Viewer.connect(running_nodes(cluster)) as viewer:
         for name in crowd_names(size):
             address = wallet_of(name, viewer.network).account
-            (margin,) = await viewer.account_margins(address)
+            (margin,) = await viewer.perpetuals.account_margins(address)
             assert (margin.positions, margin.backstops) == ([], []), name
             assert await viewer.account_orders(address) == []
 

@@ -51,8 +51,8 @@ async def pay_privately(alice, bob, carol_key):
     """Notes of two tokens, spent ones among them; Carol has no account, and is away."""
     await done(alice, await alice.shield("XOM", "200"))
     await done(bob, await bob.shield("USD", "300"))
-    carol = bob.purse(carol_key).address
-    bobs = bob.purse(bob.wallet)
+    carol = bob.notes.wallet(carol_key).address
+    bobs = bob.notes.wallet(bob.wallet)
     await bobs.pay("USD", "120", carol)
     await bobs.pay("USD", "5", carol)
     await bobs.withdraw("USD", "30", alice.wallet.account)
@@ -60,7 +60,7 @@ async def pay_privately(alice, bob, carol_key):
 
 async def units_in_notes(viewer, key):
     """By token."""
-    held = {item.token: item.units for item in await viewer.purse(key).balances()}
+    held = {item.token: item.units for item in await viewer.notes.wallet(key).balances()}
     return [held.get(token, 0) for token in range(len(TOKENS))]
 
 

@@ -26,7 +26,7 @@ async def test_a_phrase_finds_and_spends_its_notes_through_a_node_that_has_just_
         await trader.wait_credited(await trader.deposit("USD", "100"))
         await trader.confirm(await trader.authorize())
         await trader.confirm(await trader.shield("USD", "50"))
-        payer, payee = trader.purse(alice), trader.purse(bob)
+        payer, payee = trader.notes.wallet(alice), trader.notes.wallet(bob)
         await payer.pay("USD", "20", payee.address, memo="rent")
         await payee.pay("USD", "5", payer.address, memo="too much")
         before = await payee.history(), await payee.balances()
@@ -47,7 +47,7 @@ async def test_a_phrase_finds_and_spends_its_notes_through_a_node_that_has_just_
     monkeypatch.setattr(cache, "cache_folder", lambda: tmp_path / "the new machine")
     async with Viewer.connect(cluster.node("g0").api) as viewer:
         await until(viewer.status, lambda status: status.ready)
-        recovered = viewer.purse(wallet_of(phrase_of(bob)))
+        recovered = viewer.notes.wallet(wallet_of(phrase_of(bob)))
         assert (await recovered.history(), await recovered.balances()) == before
         sent = await recovered.withdraw("USD", "all", bob.account)
         free = sum(balance.free for balance in (await viewer.account(bob.account)).balances)

@@ -100,7 +100,7 @@ def check_released_programs(scene):
     """They look up the tokens of balances, markets, withdrawals and events in the genesis."""
     node, bob = scene.node, scene.bob
     node.mint(bob.address, USD=1_000)
-    first_trade = runpy.run_path(str(HERE / "f3b2682" / "examples" / "first_trade.py"))["main"]
+    first_trade = runpy.run_path(str(HERE / "311628b" / "examples" / "first_trade.py"))["main"]
     trio.run(first_trade, node.url, node.evm, bob.wallet.evm.secret.hex())
     account = f"accounts/{bob.wallet.address}"
     for path in ("tokens", "markets", "markets/statistics", "fees", account, f"{account}/risk"):

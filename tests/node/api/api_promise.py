@@ -1,4 +1,4 @@
-"""What /v1/openapi.json promises: whether an answer keeps it, and whether a later document does."""
+"""Whether an answer keeps what /v1/openapi.json promises."""
 
 import re
 from collections.abc import Iterator, Mapping
@@ -61,19 +61,3 @@ def breaches(
                 yield from breaches(schema["properties"][name], item, shapes, f"{at}.{name}")
             else:
                 yield f"{at}.{name}: nobody was told of it"
-
-
-def taken_back(before: Any, now: Any, at: str = "") -> Iterator[str]:
-    """What a document said that a later one does not; that may say more."""
-    if isinstance(before, dict) and isinstance(now, dict):
-        for name, item in before.items():
-            if name in now:
-                yield from taken_back(item, now[name], f"{at}/{name}")
-            else:
-                yield f"{at}/{name} is gone"
-    elif isinstance(before, list) and isinstance(now, list):
-        for item in before:
-            if all(any(taken_back(item, other)) for other in now):
-                yield f"{at}: {item} is gone"
-    elif before != now:
-        yield f"{at}: {now!r} instead of {before!r}"

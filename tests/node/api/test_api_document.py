@@ -1,17 +1,12 @@
-"""/v1/openapi.json holds together, and keeps what the first release promised."""
+"""/v1/openapi.json holds together."""
 
-import json
 import re
-from pathlib import Path
 
 import msgspec
 import pytest
 
 from outcry.node.api.application import DOCUMENT, ROUTES
-from tests.node.api.api_promise import breaches, taken_back
-
-RELEASED = json.loads(Path(__file__).with_name("released_api.json").read_text())
-"""The document of the first release, without its sentences."""
+from tests.node.api.api_promise import breaches
 
 
 def test_every_reference_in_the_document_leads_somewhere():
@@ -19,19 +14,6 @@ def test_every_reference_in_the_document_leads_somewhere():
     wanted = set(re.findall(r'"#/components/schemas/([^"]+)"', text))
     assert wanted
     assert wanted <= set(DOCUMENT["components"]["schemas"])
-
-
-def test_nothing_that_the_first_release_answered_is_gone():
-    now = msgspec.to_builtins(DOCUMENT)
-    assert list(taken_back(RELEASED, now)) == []
-    for path, operations in RELEASED["paths"].items():
-        for method, then in operations.items():
-            needed = {
-                item["name"]
-                for item in now["paths"][path][method]["parameters"]
-                if item["required"]
-            }
-            assert needed <= {item["name"] for item in then["parameters"]}
 
 
 def test_path_parameters_are_declared_as_such():
@@ -53,10 +35,3 @@ def test_an_answer_that_breaks_a_promise_is_noticed(change):
     shapes = DOCUMENT["components"]["schemas"]
     assert not [*breaches(shapes["TradeView"], TRADE, shapes)]
     assert [*breaches(shapes["TradeView"], TRADE | change, shapes)]
-
-
-def test_a_promise_that_is_taken_back_is_noticed():
-    assert not [*taken_back({"required": ["a"]}, {"required": ["b", "a"], "more": 1})]
-    assert [*taken_back({"required": ["a"]}, {"required": ["b"]})]
-    assert [*taken_back({"minimum": 0}, {})]
-    assert [*taken_back({"minimum": 0}, {"minimum": 1})]

@@ -71,9 +71,9 @@ def test_blocks_are_recorded_while_every_other_part_fails(monkeypatch):
     for part in PARTS:
         monkeypatch.setattr(*part, failing(part))
     with trading_node() as (node, trader):
-        trader.confirm(trader.set_room("lounge"))
+        trader.confirm(trader.rooms.set_room("lounge"))
         node.advance(20)
-        trader.confirm(trader.set_room("lobby"))
+        trader.confirm(trader.rooms.set_room("lobby"))
         assert failures(node) > 0
     assert called == set(PARTS) - {(ChatService, "recheck")}  # `follow` fails before it
 
@@ -88,10 +88,10 @@ def test_blocks_do_not_wait_for_a_chat_that_hangs(monkeypatch):
     monkeypatch.setattr(ChatService, "recheck_room", hang)
     with trading_node() as (node, trader):
         try:
-            trader.confirm(trader.set_room("lounge"))
+            trader.confirm(trader.rooms.set_room("lounge"))
             assert hangs.wait(60)
             for number in range(ledger.UNRECORDED_BLOCKS_MAX + 1):
-                trader.confirm(trader.set_room("lounge", about=str(number)))
+                trader.confirm(trader.rooms.set_room("lounge", about=str(number)))
         finally:
             released.set()
         assert failures(node) == 0
@@ -104,7 +104,7 @@ def test_a_block_is_recorded_without_rows_that_cannot_be_stored(monkeypatch):
 
     monkeypatch.setattr(executor, "recorders", lambda: [*rooms.RECORDERS, Careless()])
     with trading_node() as (node, trader):
-        trader.confirm(trader.set_room("lounge"))
+        trader.confirm(trader.rooms.set_room("lounge"))
         assert failures(node) > 0
 
 
@@ -147,6 +147,6 @@ def test_a_room_takes_messages_once_it_is_confirmed_while_the_chat_is_slow(monke
 
     with trading_node() as (_, trader):
         monkeypatch.setattr(ChatService, "set_rooms", slowly)
-        trader.confirm(trader.set_room("lounge"))
+        trader.confirm(trader.rooms.set_room("lounge"))
         trader.say("#lounge", "hello")
         assert len(trader.heads("#lounge")) == 1

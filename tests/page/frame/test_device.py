@@ -66,9 +66,9 @@ def test_two_tabs_notify_once_of_each_kind_and_give_details_only_if_asked(
     with program(cluster, wallet) as ann:
         ann.confirm(ann.batch([TakeName("ann")]))
         listing = ann.marketplace.publish(draft("Lamp"))
-    wait_until(lambda: bob.perpetual(PERPETUAL).state == "good")
-    mark = bob.grid(PERPETUAL).price_text(bob.perpetual(PERPETUAL).mark)
-    bob.confirm(bob.add_margin("USD", "5000"))
+    wait_until(lambda: bob.perpetuals.market(PERPETUAL).state == "good")
+    mark = bob.grid(PERPETUAL).price_text(bob.perpetuals.market(PERPETUAL).mark)
+    bob.confirm(bob.perpetuals.add_margin("USD", "5000"))
     bob.confirm(bob.buy(PERPETUAL, "2", mark))
     connect(page := visit(path=f"#/trade/{PERPETUAL}", before=prepare))
     install(other := page.context.new_page(), wallet)

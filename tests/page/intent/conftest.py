@@ -16,15 +16,15 @@ PATH = f"#/trade/{MARKET}"
 @pytest.fixture(scope="module")
 def maker(cluster):
     with program(cluster, funded(cluster.layout)) as trader:
-        trader.confirm(trader.add_margin("USD", "50000"))
+        trader.confirm(trader.perpetuals.add_margin("USD", "50000"))
         yield trader
 
 
 @pytest.fixture
 def mark(cluster, maker):
     """The price, with an offer to sell at it."""
-    wait_until(lambda: maker.perpetual(MARKET).state == "good")
-    price = Decimal(maker.grid(MARKET).price_text(maker.perpetual(MARKET).mark))
+    wait_until(lambda: maker.perpetuals.market(MARKET).state == "good")
+    price = Decimal(maker.grid(MARKET).price_text(maker.perpetuals.market(MARKET).mark))
     steer(cluster.layout, {"ETH": str(price)})
     maker.confirm(maker.sell(MARKET, "50", price))
     yield price
@@ -46,6 +46,6 @@ def owner(cluster, wallet):
 @pytest.fixture
 def holder(owner, mark):
     """The owner, long 2 ETH at the mark, with all its dollars in the cross margin."""
-    owner.confirm(owner.add_margin("USD", "10000"))
+    owner.confirm(owner.perpetuals.add_margin("USD", "10000"))
     owner.confirm(owner.buy(MARKET, "2", mark))
     return owner

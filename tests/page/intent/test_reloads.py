@@ -16,7 +16,7 @@ STAGE = """() => Object.entries(localStorage).filter(([key]) => key.includes("tr
 @pytest.fixture
 def page(sign_in, wallet, owner):
     """All dollars are in the cross margin, and the form for 100 of them is filled in."""
-    owner.confirm(owner.add_margin("USD", "10000"))
+    owner.confirm(owner.perpetuals.add_margin("USD", "10000"))
     page = sign_in(wallet=wallet)
     press(dialog := open_account(page), "Withdraw")
     expect(dialog).to_contain_text(re.compile(r"Available 10\s000"))

@@ -74,7 +74,7 @@ def others(liar):
     ):
         for trader, name in (bob, "bob"), (thief, "thief"):
             trader.confirm(trader.authorize(SCOPE | Scope.CHAT | Scope.STAKE))
-            trader.confirm(trader.take_name(name))
+            trader.confirm(trader.names.take(name))
         thief.confirm(thief.listings.open_market(LATER, price_step="0.01", size_step="1"))
         thief.confirm(thief.sell("XOM-USD", 100_000, 1))
         return bob.wallet.account, thief.wallet.account

@@ -36,15 +36,15 @@ def cluster(version, tmp_path_factory):
 @pytest.fixture(scope="module")
 def maker(cluster):
     with program(cluster, funded(cluster.layout)) as trader:
-        trader.confirm(trader.add_margin("USD", "50000"))
+        trader.confirm(trader.perpetuals.add_margin("USD", "50000"))
         yield trader
 
 
 @pytest.fixture(scope="module")
 def mark(maker):
     """The constant price, with an offer to sell at it."""
-    wait_until(lambda: maker.perpetual(MARKET).state == "good")
-    price = Decimal(maker.grid(MARKET).price_text(maker.perpetual(MARKET).mark))
+    wait_until(lambda: maker.perpetuals.market(MARKET).state == "good")
+    price = Decimal(maker.grid(MARKET).price_text(maker.perpetuals.market(MARKET).mark))
     maker.confirm(maker.sell(MARKET, "50", price))
     return price
 
@@ -151,7 +151,7 @@ def test_a_refused_order_moves_no_money(maker, mark, page, owner):
     expect(notices).to_contain_text(re.compile(r"You lack [\d.]+ USD; you can afford 0\.\d+ ETH"))
     owner.confirm(owner.cancel_all())
 
-    owner.confirm(owner.add_margin("USD", "2000"))
+    owner.confirm(owner.perpetuals.add_margin("USD", "2000"))
     expect(form.backing).to_have_text("2\u202f000.00 USD")
     show(page, "Positions")
     expect(fact(page, "Equity")).to_have_text("2\u202f000.00 USD")
@@ -197,7 +197,7 @@ def test_an_isolated_position_has_exits_that_change_both_or_not(cluster, version
 
 
 def test_without_a_key_the_page_says_how_to_withdraw_from_the_margin(page, owner):
-    owner.confirm(owner.add_margin("USD", "2000"))
+    owner.confirm(owner.perpetuals.add_margin("USD", "2000"))
     for name in page.evaluate("Object.keys(localStorage)"):
         if name.startswith("outcry.key."):
             page.evaluate("name => localStorage.removeItem(name)", name)

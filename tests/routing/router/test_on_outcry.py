@@ -45,7 +45,7 @@ def node():
                 await maker.confirm(await maker.buy("XOM-USD", 5_000, bid))
                 await maker.confirm(await maker.sell("XOM-USD", 5_000, ask))
             steps = {"price_step": "0.1", "size_step": "0.0001"}
-            await maker.confirm(await maker.open_market("ETH-USD", **steps))
+            await maker.confirm(await maker.listings.open_market("ETH-USD", **steps))
             await maker.markets()
             deposit = {"ETH": 30, "USD": 90_000}
             plan = await maker.liquidity.plan("ETH-USD", 2_000, 4_500, deposit, price=3_000)

@@ -11,8 +11,9 @@ from outcry.client.orders.unfilled import CODES, left_unfilled
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
-    from outcry.client import OrderView, PreviewView, StatisticsView, Trader, Viewer
+    from outcry.client import OrderView, StatisticsView, Trader, Viewer
     from outcry.exchange.types.actions import Lifetime
+    from outcry.features.perpetuals.types.responses import PreviewView
 
 
 ALERTS_ITEMS_MAX: Final = 20  # prices to watch; then the first is forgotten

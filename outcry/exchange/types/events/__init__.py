@@ -4,7 +4,6 @@ Events are canonical records; each begins with an integer tag. `source` is the i
 transaction that caused it; rewards name what they were paid from instead.
 """
 
-from outcry.aliases import keep_released_names
 from outcry.exchange.types.actions import Action, AtMarket, Bracket, CancelClient, Place
 from outcry.exchange.types.events.account_event import AccountEvent as AccountEvent
 from outcry.exchange.types.events.accounts import AccountClosed as AccountClosed
@@ -60,6 +59,3 @@ def rejected(
     if isinstance(order, str):
         client_id = order
     return ActionRejected(source, position, account, code, client_id)
-
-
-keep_released_names(__name__)

@@ -30,6 +30,3 @@ class AccountEvent(Event):
         for kind in cls.__subclasses__():
             found |= {kind.stream_name(): kind, **kind.kinds()}
         return found
-
-
-Told = AccountEvent  # its released name

@@ -9,7 +9,6 @@ LocalFault        see `exchange.types.faults.local`
 All are listed with their codes in docs/errors.md.
 """
 
-from outcry.aliases import keep_released_names
 from outcry.exchange.types.faults.accounts import AccountBound as AccountBound
 from outcry.exchange.types.faults.accounts import KeyRestricted as KeyRestricted
 from outcry.exchange.types.faults.accounts import NoStaking as NoStaking
@@ -76,5 +75,3 @@ from outcry.exchange.types.faults.orders import WrongExit as WrongExit
 from outcry.exchange.types.faults.pools import TooManySteps as TooManySteps
 from outcry.exchange.types.faults.work import EnvelopesWait as EnvelopesWait
 from outcry.exchange.types.faults.work import Overdrawn as Overdrawn
-
-keep_released_names(__name__)

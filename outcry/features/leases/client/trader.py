@@ -18,7 +18,7 @@ class LeasesTrader(LeasesViewer, TraderNamespace):
 
     async def __call__(self) -> LeasesView:
         """Return an account's leased files, where they are stored, and the price of storage."""
-        return await self._client.leases_of(self._client.address)
+        return await self.of(self._client.address)
 
     async def lease_file(self, path: str | Path, seconds: float) -> Submission:
         """Lease storage for a file for at least `seconds`, or extend its lease by that long.

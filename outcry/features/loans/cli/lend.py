@@ -16,7 +16,8 @@ from outcry.features.notes.cli import shielded_wallet
 from outcry.features.notes.cli.shielded_wallet import SpendOptions
 
 if TYPE_CHECKING:
-    from outcry.client import LoansView, ShieldedWallet, Viewer
+    from outcry.client import ShieldedWallet, Viewer
+    from outcry.features.loans.types.responses import LoansView
 
 _USUAL = "add"
 _HELP = "--help"

@@ -15,7 +15,8 @@ from outcry.features.loans.cli.positions import CollateralArgument
 from outcry.features.notes.cli.shielded_wallet import KeysOption, status_line
 
 if TYPE_CHECKING:
-    from outcry.client import RoundView, Submission, Trader, Viewer
+    from outcry.client import Submission, Trader, Viewer
+    from outcry.features.loans.types.responses import RoundView
 
 ROUNDS_DEFAULT = 20
 ROUNDS_MAX = 200
@@ -128,7 +129,7 @@ def bid(
 def unbid(options: SendOptions, token: CollateralArgument) -> None:
     """End your bid for seized collateral in a token, and free its money."""
     done = f"no bid for {token.upper()}"
-    send(lambda t: t.end_bid(token), done, options)
+    send(lambda t: t.loans.end_bid(token), done, options)
 
 
 def bids(options: QueryOptions) -> None:

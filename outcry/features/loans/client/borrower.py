@@ -118,7 +118,7 @@ class Borrower(GoalRunner):
         """
         return await self._move(token, amount, 1, position, fee_max)
 
-    pledge = add_collateral  # its released name
+    pledge = add_collateral
 
     async def take_out(
         self,

@@ -37,7 +37,7 @@ async def staying(viewer: Viewer, wallet: Wallet) -> list[Staying]:
         lenders = (await viewer.loans()).lenders
         if not lenders.supply:
             return []
-        shielded = viewer.purse(wallet)
+        shielded = viewer.notes.wallet(wallet)
         balances, positions = await shielded.balances(), await shielded.positions()
     except Fault as fault:
         if fault.code in (NoPool.code, NoLoans.code):

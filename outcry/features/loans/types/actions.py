@@ -8,7 +8,6 @@ from typing import Annotated, Final
 
 import msgspec
 
-from outcry.aliases import keep_released_names
 from outcry.exchange.types.actions import Action, GenesisTokenId
 from outcry.exchange.types.genesis import TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
 from outcry.exchange.types.scopes import Scope
@@ -174,6 +173,3 @@ class Expose(Action, tag=71):
     weight = 10
 
     secrets: _Names
-
-
-keep_released_names(__name__)

@@ -24,7 +24,6 @@ faults           what can go wrong
 
 from typing import TYPE_CHECKING
 
-from outcry.aliases import keep_released_names
 from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:
@@ -32,5 +31,3 @@ if TYPE_CHECKING:
     from outcry.features.notes.client.viewer import NotesViewer as NotesViewer
 else:
     __getattr__, __dir__ = lazy_exports.as_imported(__name__)
-
-keep_released_names(__name__)

@@ -130,7 +130,7 @@ class ProvenLog:
         fault: ClientFault = NoPool()
         for _ in tuple(self._nodes.endpoints):
             try:
-                view = await self._viewer.pool()
+                view = await self._viewer.notes.pool()
                 if view.keys is not None:
                     if self._keys is None or view.entries > len(self.entries):
                         await self._extend(view.keys.verifying)

@@ -108,7 +108,7 @@ class OwnRelayer:
     async def last_valid(self) -> int:
         if self.trader._is_insisting:  # else validators could let it expire in the vault's inbox
             return codec.AMOUNT_MAX
-        return (await self.trader.pool()).height + LIFETIME_BLOCKS
+        return (await self.trader.notes.pool()).height + LIFETIME_BLOCKS
 
     async def carry(self, spend: Spend | BuyShares) -> None:
         sent = await self.trader.batch([spend])

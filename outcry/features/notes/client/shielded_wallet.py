@@ -250,7 +250,7 @@ class ShieldedWallet(Lender, Borrower, ShareBuyer, ShareRedeemer):
 
     async def _check_day(self, token: int, units: int) -> None:
         """Raise `DayLimitReached` up front, to avoid merging notes for a refused withdrawal."""
-        may_leave = (await self._viewer.pool()).tokens[token].may_leave
+        may_leave = (await self._viewer.notes.pool()).tokens[token].may_leave
         if units > may_leave:
             raise DayLimitReached(
                 f"only {self._text(token, may_leave)} more may leave the pool today; withdraw "
@@ -280,7 +280,3 @@ def _check_account(to: object) -> None:
         raise InvalidKey(
             f"an account is given as {ADDRESS_BYTES} bytes; convert its text with parse_address"
         )
-
-
-Purse = ShieldedWallet
-"""Its name in release 0.2.0."""

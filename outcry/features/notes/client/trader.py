@@ -62,7 +62,7 @@ class NotesTrader(NotesViewer, TraderNamespace):
         units = amounts.units(amount, parameters)
         if self._client.acts_for_others:
             raise ShieldedForOther
-        if not (await self._client.pool()).is_open:
+        if not (await self.pool()).is_open:
             raise NoPool
         try:
             if not self._has_sought_keys:

@@ -30,8 +30,9 @@ from outcry.features.perpetuals.cli.tables import (
 )
 
 if TYPE_CHECKING:
-    from outcry.client import MarginEntryView, Submission, Trader, Viewer
+    from outcry.client import Submission, Trader, Viewer
     from outcry.features.perpetuals.rules.terms import Collateral
+    from outcry.features.perpetuals.types.responses import MarginEntryView
 
 app = App(
     help="Show, add and remove the margin for perpetual markets.",

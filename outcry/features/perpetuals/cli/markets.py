@@ -14,7 +14,8 @@ from outcry.client.markets.words import market_symbol
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
-    from outcry.client import Grid, PerpetualView, Viewer
+    from outcry.client import Grid, Viewer
+    from outcry.features.perpetuals.types.responses import PerpetualView
 
 ROWS_DEFAULT = 30
 NONE_YET = (

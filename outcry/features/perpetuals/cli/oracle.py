@@ -13,7 +13,8 @@ from outcry.primitives.amounts import to_tokens
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
-    from outcry.client import Grid, OracleMarketView, PriceReportView, Viewer
+    from outcry.client import Grid, Viewer
+    from outcry.features.perpetuals.types.responses import OracleMarketView, PriceReportView
 
 app = App(
     help="Show the prices that validators report for perpetual markets.",

@@ -26,7 +26,8 @@ from outcry.features.perpetuals.cli.tables import ask_about, margin_row, positio
 from outcry.primitives.text.wording import account_name
 
 if TYPE_CHECKING:
-    from outcry.client import BackstopView, MarginView, Trader, Viewer
+    from outcry.client import MarginView, Trader, Viewer
+    from outcry.features.perpetuals.types.responses import BackstopView
 
 app = App(
     help="List, close and protect positions in perpetual markets.",

@@ -49,7 +49,7 @@ async def explain_margin(
     `whose` are the options that name the account in a command.
     """
     if isinstance(action, RemoveMargin) and code == MarginBound.code:
-        return _bound(trader, await trader.margin(), action, whose)
+        return _bound(trader, await trader.perpetuals.margin(), action, whose)
     order = action.order if isinstance(action, Backstop | Isolate) else order_of(action)
     if order is None or not known[order.market].is_perpetual:
         return None
@@ -63,7 +63,7 @@ async def explain_margin(
         return short_text(grid, order, replace(found, after=after), 0, whose)
     if code == MarginShort.code:
         return short_text(grid, order, await preview(order, None, None), 0, whose)
-    if code == PriceUncertain.code and (note := (await trader.perpetual(grid.symbol)).note):
+    if code == PriceUncertain.code and (note := (await trader.perpetuals.market(grid.symbol)).note):
         return f"{grid.symbol} has no good price: {note}", PriceUncertain.advice
     if code == NoLiquidity.code and isinstance(order, Reduce):
         return (
@@ -86,7 +86,9 @@ async def _nothing_to_reduce(trader: "Trader", grid: Grid, side: Side, whose: st
     """The account's position, and another account of the wallet that has one to reduce."""
 
     async def size_of(one: "Trader") -> int:
-        return sum(it.size for it in (await one.margin()).positions if it.market == grid.symbol)
+        return sum(
+            it.size for it in (await one.perpetuals.margin()).positions if it.market == grid.symbol
+        )
 
     size = await size_of(trader)
     held = f"is {grid.position_text(size)}" if size else "has no position"

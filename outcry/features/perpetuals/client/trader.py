@@ -84,7 +84,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
 
     async def margin(self) -> MarginView:
         """Return the account's cross margin, which excludes isolated positions."""
-        return (await self._client.account_margins(self._client.address))[0]
+        return (await self.account_margins(self._client.address))[0]
 
     async def margin_history(
         self, market: str | None = None, *, limit: int = ROWS_DEFAULT, before: int | None = None
@@ -93,7 +93,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
 
         This includes trades, funding payments and liquidations.
         """
-        return await self._client.account_margin_history(
+        return await self.account_margin_history(
             self._client.address, market=market, limit=limit, before=before
         )
 
@@ -102,7 +102,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
 
         Short positions have a negative size.
         """
-        margins = await self._client.account_margins(self._client.address)
+        margins = await self.account_margins(self._client.address)
         return [position for margin in margins for position in margin.positions]
 
     async def position(self, market: str) -> PositionView | None:
@@ -111,9 +111,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         A cross-margin position takes precedence over an isolated one.
         """
         symbol = self._symbol(market)
-        return next(
-            (item for item in await self._client.positions() if item.market == symbol), None
-        )
+        return next((item for item in await self.positions() if item.market == symbol), None)
 
     async def holder_of(self, market: str) -> Trader:
         """Return the trader whose account holds the `position` in a market.
@@ -127,7 +125,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
     async def isolated(self, market: str) -> Trader | None:
         """Return a trader for the account's isolated subaccount in a market, if there is one."""
         symbol = self._symbol(market)
-        margins = await self._client.account_margins(self._client.address)
+        margins = await self.account_margins(self._client.address)
         return next((self._of(margin) for margin in margins if margin.isolated == symbol), None)
 
     async def holder_of_order(self, market: str, identity: bytes | str) -> Trader | None:
@@ -272,7 +270,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
 
         Errors: `LeverageTooHigh`.
         """
-        terms = self._client.terms(self._client.symbol_of(order))
+        terms = self.terms(self._client.symbol_of(order))
         if isinstance(order, Reduce):
             raise InvalidOrder(
                 "an isolated order cannot be reduce-only; close the position instead"
@@ -307,7 +305,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
 
         Errors: `LeverageTooHigh`.
         """
-        terms = self._client.terms(self._client.symbol_of(order))
+        terms = self.terms(self._client.symbol_of(order))
         units = None
         if isolated is not None:
             units = amounts.units(isolated, self._client.grid(terms.market.symbol).quote)
@@ -348,7 +346,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
     async def _trigger_price(self, grid: Grid) -> int | None:
         if not grid.is_perpetual:
             return None
-        mark = (await self._client.perpetual(grid.symbol)).mark
+        mark = (await self.market(grid.symbol)).mark
         if mark is None:
             raise PriceUncertain(f"{grid.symbol} has no mark yet; {PriceUncertain.advice}")
         return mark
@@ -366,7 +364,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         """The leverage of an isolated order."""
         if leverage is None:
             symbol = terms.market.symbol
-            margins = await self._client.account_margins(self._client.address)
+            margins = await self.account_margins(self._client.address)
             own = next((item for item in margins if item.isolated == symbol), margins[0])
             leverage = own.leverage.get(symbol, terms.leverage_default)
         return _allowed(terms, leverage)
@@ -374,7 +372,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
     async def _held(self, market: str) -> tuple[Trader, PositionView]:
         """The position that `position` finds, and who has it."""
         symbol = self._symbol(market)
-        for margin in await self._client.account_margins(self._client.address):
+        for margin in await self.account_margins(self._client.address):
             for position in margin.positions:
                 if position.market == symbol:
                     return self._of(margin), position

@@ -176,7 +176,7 @@ class PerpetualsViewer(Namespace):
         return found.entries
 
     def _symbol(self, symbol: str) -> str:
-        return self._client.terms(symbol).market.symbol
+        return self.terms(symbol).market.symbol
 
     def _series(self, market: str, start: Time | None, end: Time | None) -> dict[str, object]:
         from_ms, to_ms = (None if time is None else read_time(time) for time in (start, end))

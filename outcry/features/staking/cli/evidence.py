@@ -12,8 +12,9 @@ from outcry.cli.options import JsonOption, endpoints
 from outcry.cli.output import check_target, print_json, print_table
 
 if TYPE_CHECKING:
-    from outcry.client import ContradictionView, Viewer
+    from outcry.client import Viewer
     from outcry.features.staking.cli.evidence_file import EvidenceFile
+    from outcry.features.staking.types.responses import ContradictionView
 
 app = App(
     help="List, export and check proofs that a validator contradicted itself.",

@@ -26,7 +26,7 @@ from outcry.primitives.text.mismatch import complaint
 from outcry.primitives.text.text_files import TextUnreadable, parse_json, to_text
 
 if TYPE_CHECKING:
-    from outcry.client import ContradictionView
+    from outcry.features.staking.types.responses import ContradictionView
 
 FORMAT = "outcry/evidence/1"
 FILE_BYTES_MAX = 8_192  # larger: refused with E475

@@ -12,7 +12,9 @@ from outcry.features.staking.cli.shared import stake_if_known
 from outcry.features.staking.cli.stake_texts import pay_warnings, rate
 
 if TYPE_CHECKING:
-    from outcry.client import CostView, DutyView, ScoreView, ValidatorsView, Viewer
+    from outcry.client import Viewer
+    from outcry.features.staking.client.viewer import ValidatorsView
+    from outcry.features.staking.types.responses import CostView, DutyView, ScoreView
     from outcry.features.staking.types.stake_responses import ValidatorStakeView
 
 EPOCHS_MAX = 2**63 - 1

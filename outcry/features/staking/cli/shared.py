@@ -15,8 +15,9 @@ from outcry.cli.scores import percent
 from outcry.primitives.amounts import format_units
 
 if TYPE_CHECKING:
-    from outcry.client import Submission, Trader, ValidatorsView, ValidatorView, Viewer, Wallet
+    from outcry.client import Submission, Trader, ValidatorView, Viewer, Wallet
     from outcry.exchange.types.network import NetworkGenesis
+    from outcry.features.staking.client.viewer import ValidatorsView
     from outcry.features.staking.types.stake_responses import ValidatorStakeView
     from outcry.node.config import Config
     from outcry.node.keys import NodeKeys

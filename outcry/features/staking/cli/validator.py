@@ -45,8 +45,9 @@ from outcry.features.staking.cli.shared import (
 from outcry.features.staking.cli.stake_texts import pay_warnings, stake_lines
 
 if TYPE_CHECKING:
-    from outcry.client import Submission, Trader, ValidatorsView, Viewer
+    from outcry.client import Submission, Trader, Viewer
     from outcry.exchange.types.network import NetworkGenesis
+    from outcry.features.staking.client.viewer import ValidatorsView
     from outcry.features.staking.types.stake_responses import ValidatorStakeView
 
 app = App(

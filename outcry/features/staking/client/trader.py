@@ -43,7 +43,7 @@ class StakingTrader(StakingViewer, TraderNamespace):
         The trading key needs the `stake` scope. A `ballot` is cast in the same block, as with
         `set_ballot`. Without one, the validator approves itself and the founders.
         """
-        actions: list[Action] = [Join(keys, await self._client.check_stake(stake))]
+        actions: list[Action] = [Join(keys, await self.check_stake(stake))]
         if ballot is not None:
             actions.append(await self._ballot(ballot, keys.name))
         return await self._client.batch(actions)
@@ -73,7 +73,7 @@ class StakingTrader(StakingViewer, TraderNamespace):
         Errors: `NoDelegation`, `InsufficientFunds`.
         """
         await self.overview()
-        units = await self._client.check_stake(amount, joins=False)
+        units = await self.check_stake(amount, joins=False)
         return await self._client.batch([Delegate(await self._confirmed(validator), units)])
 
     async def unbond(self, validator: str | bytes, amount: Amount | None = None) -> Submission:
@@ -113,7 +113,7 @@ class StakingTrader(StakingViewer, TraderNamespace):
 
     async def top_up(self, amount: Amount) -> Submission:
         """Add to the validator's stake."""
-        units = await self._client.check_stake(amount, joins=False)
+        units = await self.check_stake(amount, joins=False)
         return await self._client.batch([TopUp(units)])
 
     async def check_stake(self, stake: Amount, *, joins: bool = True) -> int:
@@ -126,7 +126,7 @@ class StakingTrader(StakingViewer, TraderNamespace):
         units = amounts.units(stake, self._client.stake_token)
         if joins:
             await self._check_unregistered()
-            await self._client.check_joining(units)
+            await self.check_joining(units)
         await self.check_funds(self._client.address, units)
         return units
 

@@ -77,14 +77,16 @@ async def test_a_trader_leases_a_file_and_hears_what_becomes_of_it(tmp_path):
         async with connected(world) as stream, trading(world) as trader:
             await stream.subscribe("account", account=alice.hex)
             two_epochs_and_a_bit = 2 * EPOCH_MS / 1_000 + 1
-            await done(trader, await trader.lease_file(tmp_path / "plan", two_epochs_and_a_bit))
+            await done(
+                trader, await trader.leases.lease_file(tmp_path / "plan", two_epochs_and_a_bit)
+            )
             (event,) = (await stream.hear())["data"]["events"]
             assert (event["type"], event["size"], event["units"]) == ("leased", 4, 0)
             (lease,) = (await trader.leases()).leases
             assert (lease.cid, lease.last) == (event["cid"], 4), "three epochs after this one"
-            await done(trader, await trader.end_lease(lease.cid))
+            await done(trader, await trader.leases.end_lease(lease.cid))
             (event,) = (await stream.hear())["data"]["events"]
             assert (event["type"], event["cid"]) == ("lease_ended", lease.cid)
             (tmp_path / "plan").write_bytes(b"")
             with pytest.raises(LeasesFull):
-                await trader.lease_file(tmp_path / "plan", 1)
+                await trader.leases.lease_file(tmp_path / "plan", 1)
