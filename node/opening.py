@@ -21,7 +21,6 @@ from outcry.node.agreement.resources import JOURNAL_BYTES_MAX as JOURNAL_BYTES_M
 from outcry.node.agreement.resources import JOURNAL_NAME as JOURNAL_NAME
 from outcry.node.config import Config
 from outcry.node.execution.state import State
-from outcry.node.execution.upgrading import unknown_from
 from outcry.node.files.blocks import reader_of
 from outcry.node.files.deny_list import DenyList
 from outcry.node.genesis.document import agreement, load_genesis
@@ -38,6 +37,7 @@ from outcry.node.sync.snapshots.service import SIGNED_INTERVAL_MS
 from outcry.node.sync.snapshots.starting import newest_state, remove_local_state, repair_position
 from outcry.node.tables import feature_tables
 from outcry.node.telemetry import migrations
+from outcry.node.upgrade.versions import unknown_from
 from outcry.node.validators.rotation import Rotation, RotationFiles
 from outcry.storage import Index, SnapshotFolder
 

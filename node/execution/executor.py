@@ -52,11 +52,11 @@ from outcry.node.execution.recorder import recorders
 from outcry.node.execution.recording import chain_record, refused_whole, stored_wires
 from outcry.node.execution.rehearsal import is_failure_of_block, rehearse
 from outcry.node.execution.state import State
-from outcry.node.execution.upgrading import KNOWN, check_known, starts_mark
 from outcry.node.faults import BlockFailed, StorageMismatch
 from outcry.node.orders.unsealing.groups import Groups
 from outcry.node.supervision import Containing
 from outcry.node.telemetry.repetition import Repeated
+from outcry.node.upgrade.versions import KNOWN, check_known, starts_mark
 from outcry.node.validators.beacon import Seed
 from outcry.primitives import codec
 from outcry.primitives.evm.eip712 import Domain

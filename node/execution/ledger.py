@@ -26,11 +26,11 @@ from outcry.node.execution.fee_shares import FeeShare, fee_shares, fee_totals
 from outcry.node.execution.feed import BlockUpdate, Feed
 from outcry.node.execution.recent_blocks import Checkpointed, RecentBlocks
 from outcry.node.execution.state import State
-from outcry.node.execution.upgrading import ProtocolStatistics, statistics_of, warn_of_unknown
 from outcry.node.execution.write_queue import WriteQueue
 from outcry.node.orders.mempool.batches import BatchSource, ReadyBatch
 from outcry.node.orders.unsealing.groups import Groups
 from outcry.node.supervision import Supervisor
+from outcry.node.upgrade.versions import ProtocolStatistics, statistics_of, warn_of_unknown
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.protocol_versions import OPERATOR_ADVICE, describe_faults
 from outcry.storage import ChainRecord, Index, RollupRow

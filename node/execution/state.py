@@ -20,9 +20,9 @@ from outcry.exchange import first_release as stored_exchange
 from outcry.exchange.snapshots import NO_BUFFERS, Buffers, attachments_of, restored, sections_of
 from outcry.exchange.types.faults import SnapshotUnreadable
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.node.execution.upgrading import KNOWN
 from outcry.node.faults import SnapshotInvalid
 from outcry.node.genesis.document import agreement
+from outcry.node.upgrade.versions import KNOWN
 from outcry.node.validators.first_release import read_first_release
 from outcry.node.validators.participation import Participation
 from outcry.node.validators.remembered import PACE, PARTICIPATION

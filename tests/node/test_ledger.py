@@ -30,13 +30,13 @@ from outcry.node.execution.batch import Batch, NotABatch, decode_batch
 from outcry.node.execution.feed import Feed
 from outcry.node.execution.ledger import UNRECORDED_BLOCKS_MAX, Ledger
 from outcry.node.execution.state import State, first_upgrades
-from outcry.node.execution.upgrading import KNOWN
 from outcry.node.faults import BlockFailed, StorageMismatch, VersionUnknown
 from outcry.node.genesis.document import agreement
 from outcry.node.keys import create_keys
 from outcry.node.orders.mempool.batches import Batches
 from outcry.node.orders.mempool.mempool import Mempool
 from outcry.node.tables import feature_tables
+from outcry.node.upgrade.versions import KNOWN
 from outcry.primitives import codec
 from outcry.primitives.ipfs import dagcbor
 from outcry.primitives.ipfs.cid import cid_of

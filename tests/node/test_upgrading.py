@@ -13,12 +13,12 @@ from outcry.consensus.upgrades import Upgrades, first_record
 from outcry.exchange.protocol import NEWEST, VERSIONS
 from outcry.node import __main__ as process
 from outcry.node.config import load_config
-from outcry.node.execution import upgrading
 from outcry.node.exits import Exit
 from outcry.node.faults import VersionUnknown
 from outcry.node.genesis.document import save_genesis
 from outcry.node.keys import create_keys
 from outcry.node.opening import open_node
+from outcry.node.upgrade import versions as upgrading
 from outcry.primitives import codec
 from outcry.storage import Index
 from tests.node.alone import CONFIG, genesis_of

@@ -32,7 +32,7 @@ def fleet_for(scenario: Scenario) -> Fleet:
     if scenario.nodes == "full":
         # Imported here: the agreement alone needs neither SQLite nor the exchange.
         from outcry.devnet.lab.simulation.full.fleet import FullFleet
-        from outcry.node.execution.upgrading import KNOWN
+        from outcry.node.upgrade.versions import KNOWN
 
         is_wide = scenario.timers_version >= BALLOTS_VERSION
         fleet = partial(FullFleet, version=BALLOTS_VERSION, known=KNOWN) if is_wide else FullFleet

@@ -29,9 +29,9 @@ from outcry.node.execution.history import KINDS, waiting_row
 from outcry.node.execution.marks import tree_mark
 from outcry.node.execution.recorder import recorders
 from outcry.node.execution.state import State, read_state
-from outcry.node.execution.upgrading import starts_mark
 from outcry.node.faults import SnapshotInvalid
 from outcry.node.sync.snapshots.history import History
+from outcry.node.upgrade.versions import starts_mark
 from outcry.primitives import codec
 from outcry.primitives.codec import Malformed, Oversized
 from outcry.primitives.ipfs.cid import cid_of

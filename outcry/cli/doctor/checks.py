@@ -22,13 +22,13 @@ from outcry.cli.doctor.findings import Finding, blamed, fail, ok, warn
 from outcry.consensus.upgrades import first_unknown
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.config import EMBEDDED, ApiSection, Config, split_listen
-from outcry.node.execution.upgrading import KNOWN, newest_of, stored_starts
 from outcry.node.faults import OTHER_RULES_ADVICE
 from outcry.node.genesis.document import load_genesis
 from outcry.node.keys import NodeKeys, load_keys
 from outcry.node.opening import JOURNAL_BYTES_MAX, JOURNAL_NAME
 from outcry.node.settlement.gas_account import rollups_paid
 from outcry.node.signing.opening import paid_by, signer_of
+from outcry.node.upgrade.versions import KNOWN, newest_of, stored_starts
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.evm.endpoints import shown, without_secrets
 from outcry.primitives.evm.gas import PROBE_GAS_PRAGUE, probe

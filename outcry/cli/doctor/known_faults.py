@@ -44,7 +44,7 @@ def check_first_version(genesis: "NetworkGenesis") -> Finding:
 
 def check_stored_version(config: "Config", genesis: "NetworkGenesis") -> Iterator[Finding]:
     """Check the version of the newest block of a node that does not run."""
-    from outcry.node.execution.upgrading import stored_version  # too slow for outcry status
+    from outcry.node.upgrade.versions import stored_version  # too slow for outcry status
     from outcry.primitives.faults import Fault
     from outcry.storage import IndexView
 

@@ -22,10 +22,10 @@ from outcry.devnet.processes import reserve_port
 from outcry.exchange.types.genesis import ExchangeGenesis, Market, Token
 from outcry.exchange.types.network import NetworkGenesis, TokenContract, ValidatorGenesis
 from outcry.node.config import load_config, split_listen
-from outcry.node.execution.upgrading import KNOWN, STARTS_MARK
 from outcry.node.exits import Exit
 from outcry.node.genesis.document import load_genesis, save_genesis
 from outcry.node.keys import load_keys
+from outcry.node.upgrade.versions import KNOWN, STARTS_MARK
 from outcry.primitives import codec
 from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.primitives.text import document

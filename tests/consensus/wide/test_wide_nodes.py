@@ -2,7 +2,7 @@
 
 import pytest
 
-from outcry.node.execution.upgrading import KNOWN
+from outcry.node.upgrade.versions import KNOWN
 from tests.devnet.lab.simulation.test_full_node import Cluster
 
 VOTERS = 34

@@ -18,11 +18,11 @@ from outcry.devnet.layout import Layout
 from outcry.exchange.protocol import NEWEST
 from outcry.node.config import load_config
 from outcry.node.execution.batch import decode_batch
-from outcry.node.execution.upgrading import stored_version
 from outcry.node.faults import ConfigInvalid
 from outcry.node.sync import requests
 from outcry.node.sync.copies import open_copy
 from outcry.node.tables import feature_tables
+from outcry.node.upgrade.versions import stored_version
 from outcry.primitives.ipfs.cid import cid_of, to_text
 from outcry.storage import Index, IndexView
 from outcry.storage.archive import write_archive

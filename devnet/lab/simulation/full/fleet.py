@@ -25,7 +25,7 @@ from outcry.exchange.money.inbox import deposited
 from outcry.exchange.money.system_accounts import reserve_address
 from outcry.exchange.types import actions, genesis
 from outcry.exchange.types.network import NetworkGenesis, TokenContract, ValidatorGenesis
-from outcry.node.execution.upgrading import KNOWN
+from outcry.node.upgrade.versions import KNOWN
 from outcry.primitives import ed25519
 from outcry.primitives.hashing import digest
 from outcry.primitives.ipfs.cid import cid_of

@@ -3,7 +3,7 @@
 import pytest
 
 from outcry.consensus import Priced
-from outcry.node.execution.upgrading import KNOWN
+from outcry.node.upgrade.versions import KNOWN
 from outcry.primitives import codec
 from outcry.primitives.prices import Price, PriceReport
 from tests.devnet.lab.simulation.test_full_node import Cluster

@@ -3,7 +3,7 @@
 import pytest
 
 from outcry.devnet.lab.simulation.full.fleet import TRADERS
-from outcry.node.execution.upgrading import KNOWN
+from outcry.node.upgrade.versions import KNOWN
 from tests.devnet.lab.simulation.test_full_node import Cluster
 
 pytestmark = pytest.mark.long

@@ -3,7 +3,7 @@
 import pytest
 
 from outcry.node.execution.state import State, read_state, write_state
-from outcry.node.execution.upgrading import KNOWN
+from outcry.node.upgrade.versions import KNOWN
 from tests.devnet.lab.simulation.test_full_node import Cluster
 
 pytestmark = pytest.mark.long
