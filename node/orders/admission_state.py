@@ -31,8 +31,8 @@ _UNKNOWN: AccountFacts = NOBODY, -1
 class Checks(Protocol):
     """Whether the exchange would take an envelope now; see `Exchange`, which satisfies this."""
 
-    def check(self, admitted: Admitted, height: int, under_way: int = 0, /) -> None: ...
-    def check_registering(self, admitted: Admitted, height: int, /) -> None: ...
+    def check(self, verdict: Admitted, height: int, under_way: int = 0, /) -> None: ...
+    def check_registering(self, verdict: Admitted, height: int, /) -> None: ...
     def pace(self, address: bytes, /) -> Pace | None: ...
 
 
@@ -99,7 +99,9 @@ class StateUpdates:
         accounts = self._exchange.accounts
         if self._version != self._exchange.version:  # new rules may change any account
             self._version, self._copied = self._exchange.version, 0
-        senders = {item.transaction.account for item in batch if isinstance(item, Admitted)}
+        senders = {
+            verdict.transaction.account for verdict in batch if isinstance(verdict, Admitted)
+        }
         changed = [*accounts.by_index[self._copied :], *filter(None, map(accounts.get, senders))]
         self._copied = len(accounts)
         for start in range(0, len(changed) or 1, UPDATE_ACCOUNTS_MAX):
@@ -150,12 +152,12 @@ class Prechecked:
             self._bonds[address] = exchange.context.the(VoidBonds).covered(account)
             self._sealed_max[address] = exchange.scheduler.sealed_max(account)
 
-    def check(self, admitted: Admitted, _height: int, under_way: int = 0) -> None:
-        if admitted.id in self._faults:
-            raise self._faults[admitted.id]
-        if isinstance(admitted.transaction, SealedEnvelope):
-            check_covered(self._bonds[admitted.transaction.account], under_way)
-            check_under_way(self._sealed_max[admitted.transaction.account], under_way)
+    def check(self, verdict: Admitted, _height: int, under_way: int = 0) -> None:
+        if verdict.id in self._faults:
+            raise self._faults[verdict.id]
+        if isinstance(verdict.transaction, SealedEnvelope):
+            check_covered(self._bonds[verdict.transaction.account], under_way)
+            check_under_way(self._sealed_max[verdict.transaction.account], under_way)
 
     check_registering = check
 

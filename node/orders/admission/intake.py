@@ -92,7 +92,7 @@ class IntakeStatistics:
 class Taken(NamedTuple):
     """The contents of a receipt: which envelope was taken, at which height, and when."""
 
-    envelope: bytes
+    envelope_id: bytes
     height: int
     time_ms: int
 
@@ -202,14 +202,14 @@ class Intake:
         if not fresh:
             return
         self._report(fresh, shut, self.driver if self._keeps else None)
-        self._outgoing += [item.wire for item in fresh]
+        self._outgoing += [held.wire for held in fresh]
         self._wake.set()
 
     def _report(self, fresh: list[Held], shut: Collection[bytes], driver: Driver | None) -> None:
         """Have envelopes that are new here journaled, and reported now or in their turn."""
         later = self._gate.arrived(fresh, shut)
         if driver is not None:
-            arrived = [(item.verdict.id, item.wire) for item in fresh]
+            arrived = [(held.verdict.id, held.wire) for held in fresh]
             driver.envelopes_arrived(arrived, shut, later)
 
     def _on_passed(self, batch: Collection[bytes], dropped: Collection[bytes]) -> None:
@@ -268,11 +268,12 @@ class Intake:
         if not pushed:
             return
         screened = await self.screening.pushed(pushed, self._lane)
-        found = [
+        limited = [
             self._judge_by_sender(verdict, sender)
             for verdict, sender in zip(screened, pushed.values(), strict=True)
         ]
-        verdicts = [self._judge_by_age(verdict) for verdict in await self._prove(found, self._lane)]
+        proved = await self._prove(limited, self._lane)
+        verdicts = [self._judge_by_age(verdict) for verdict in proved]
         self._keep(pushed, verdicts, await self._shut(verdicts))
 
     async def on_gossip(self, message: GossipMessage) -> float:
@@ -336,40 +337,33 @@ class Intake:
 
     async def _shut(self, verdicts: Iterable[Admitted | Refused | RemoteFault]) -> set[bytes]:
         """The ids of those that this node could not help to open; its report says so."""
-        sealed = [
-            item
-            for item in verdicts
-            if isinstance(item, Admitted) and isinstance(item.transaction, SealedEnvelope)
-        ]
+        sealed = _sealed(verdicts)
         are_open = all(map(self._unsealing.has_opened_box, sealed))
         at_once_max = OPENED_AT_ONCE_ITEMS_MAX if are_open else SHUT_AT_ONCE_ITEMS_MAX
         groups, judged, helps = self._unsealing.groups, -1, []
         while sealed and judged != groups.newest:  # an epoch may begin meanwhile
             judged = groups.newest
             helps = await self._lane.run(self._helps, sealed, at_once_max)
-        return {item.id for item, is_open in zip(sealed, helps, strict=True) if is_open is not True}
+        pairs = zip(sealed, helps, strict=True)
+        return {verdict.id for verdict, is_open in pairs if is_open is not True}
 
     def _without_part(self, verdicts: Iterable[Admitted | RemoteFault]) -> set[bytes]:
         """`_shut` of what `_welcome` let pass: this node's box was checked there."""
-        admitted = (item for item in verdicts if isinstance(item, Admitted))
+        admitted = (verdict for verdict in verdicts if isinstance(verdict, Admitted))
         epoch = self._unsealing.groups.newest
-        return {item.id for item in admitted if not self._unsealing.has_part(item, epoch)}
+        return {verdict.id for verdict in admitted if not self._unsealing.has_part(verdict, epoch)}
 
-    def _helps(self, admitted: Admitted) -> bool:
-        return self._unsealing.helps(admitted, self._unsealing.groups.newest)
+    def _helps(self, verdict: Admitted) -> bool:
+        return self._unsealing.helps(verdict, self._unsealing.groups.newest)
 
     async def look_again(self) -> None:
         """An epoch has begun: see what this node can help to open now, and report that."""
-        held = [item.verdict for item in self._mempool.unexecuted()]
-        waiting = [
-            item
-            for item in held
-            if isinstance(item, Admitted) and isinstance(item.transaction, SealedEnvelope)
-        ]
+        waiting = _sealed(held.verdict for held in self._mempool.unexecuted())
         if waiting and self.driver is not None:
             shut = await self._shut(waiting)
-            names = tuple(item.id for item in waiting)
-            self.driver.post(EnvelopesSeen(names, tuple(shut), self._gate.later(names, shut)))
+            envelope_ids = tuple(verdict.id for verdict in waiting)
+            later = self._gate.later(envelope_ids, shut)
+            self.driver.post(EnvelopesSeen(envelope_ids, tuple(shut), later))
 
     def _keep(
         self,
@@ -386,7 +380,7 @@ class Intake:
                 fresh.append(held)
         if fresh:
             self._report(fresh, shut, self.driver)
-        return [item.wire for item in fresh]
+        return [held.wire for held in fresh]
 
     # What is right
 
@@ -395,8 +389,8 @@ class Intake:
         with self._gate.entering(wires) as refusals:
             entered = [wire for wire, fault in zip(wires, refusals, strict=True) if fault is None]
             screened = await self.screening.offered(entered, self._lane)
-            found = iter(await self._welcome(screened, checks, self._lane, self._gate))
-        return [next(found) if fault is None else fault for fault in refusals]
+            verdicts = iter(await self._welcome(screened, checks, self._lane, self._gate))
+        return [next(verdicts) if fault is None else fault for fault in refusals]
 
     async def _welcome(
         self, screened: Screened, checks: Checks, lane: Lane, gate: Gate | None = None
@@ -404,16 +398,16 @@ class Intake:
         """Verdicts on what anybody may send, after signatures and this node's own box: whether the
         exchange would take each one now, and at last the proofs of registrations."""
         under_way = UnderWay(self._mempool, gate)
-        found = [self._judge_by_state(verdict, checks, under_way) for verdict in screened]
-        return await self._prove(found, lane)
+        verdicts = [self._judge_by_state(verdict, checks, under_way) for verdict in screened]
+        return await self._prove(verdicts, lane)
 
     async def _prove(
-        self, found: list[Admitted | Unproved | RemoteFault], lane: Lane
+        self, verdicts: list[Admitted | Unproved | RemoteFault], lane: Lane
     ) -> list[Admitted | RemoteFault]:
         """The same verdicts, with registrations proved."""
-        unproved = [item for item in found if isinstance(item, Unproved)]
+        unproved = [verdict for verdict in verdicts if isinstance(verdict, Unproved)]
         proved = iter(await lane.run_long(Unproved.prove, unproved) if unproved else ())
-        return [next(proved) if isinstance(item, Unproved) else item for item in found]
+        return [next(proved) if isinstance(verdict, Unproved) else verdict for verdict in verdicts]
 
     def _judge_by_sender(
         self, verdict: Admitted | Unproved | RemoteFault, sender: int
@@ -439,12 +433,12 @@ class Intake:
         that an envelope had its place, and it must not get another one."""
         if isinstance(verdict, RemoteFault):
             return verdict
-        transaction, height = verdict.transaction, self._height()
-        if not isinstance(transaction, Authorization):
-            expired = transaction.last_valid < height
-            return Expired(transaction.last_valid, height) if expired else verdict
-        _, sequence = self._state.account(transaction.account)
-        if transaction.sequence <= sequence:
+        envelope, height = verdict.transaction, self._height()
+        if not isinstance(envelope, Authorization):
+            expired = envelope.last_valid < height
+            return Expired(envelope.last_valid, height) if expired else verdict
+        _, sequence = self._state.account(envelope.account)
+        if envelope.sequence <= sequence:
             return StaleAuthorization("a later authorization of this account was executed")
         return verdict
 
@@ -469,9 +463,9 @@ class Intake:
             return fault
         return verdict
 
-    def _check_seal_time(self, admitted: Admitted) -> None:
+    def _check_seal_time(self, verdict: Admitted) -> None:
         """Raise `BadSeal` if the envelope's seal might expire before it is sequenced."""
-        envelope, groups = admitted.transaction, self._unsealing.groups
+        envelope, groups = verdict.transaction, self._unsealing.groups
         if self.driver is None or not isinstance(envelope, SealedEnvelope):
             return
         is_old = groups.opening(envelope, groups.newest).epoch < groups.newest
@@ -489,3 +483,12 @@ class Intake:
             workers.running,
             workers.checked,
         )
+
+
+def _sealed(verdicts: Iterable[Admitted | Refused | RemoteFault]) -> list[Admitted]:
+    """The verdicts on sealed envelopes that were admitted."""
+    return [
+        verdict
+        for verdict in verdicts
+        if isinstance(verdict, Admitted) and isinstance(verdict.transaction, SealedEnvelope)
+    ]

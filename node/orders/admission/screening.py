@@ -43,10 +43,10 @@ class Screening:
         """
 
         def check(wire: bytes) -> Admitted | Unproved:
-            found = screen(wire, self._domain)
-            if isinstance(found, Admitted):
-                self._vouch(found, b"")
-            return found
+            verdict = screen(wire, self._domain)
+            if isinstance(verdict, Admitted):
+                self._vouch(verdict, b"")
+            return verdict
 
         return await lane.run(check, wires)
 
@@ -63,31 +63,33 @@ class Screening:
         secrets = await self.workers.check(wires)
 
         def check(batch: Collection[bytes]) -> Screened:
-            found = screen_many([wire for wire in batch if wire not in secrets], self._domain)
-            self._unsealing.prepare(item for item in found.values() if isinstance(item, Admitted))
-            found |= {wire: claimed(wire, self._domain) for wire in secrets}
-            for wire, verdict in found.items():
+            verdicts = screen_many([wire for wire in batch if wire not in secrets], self._domain)
+            self._unsealing.prepare(
+                verdict for verdict in verdicts.values() if isinstance(verdict, Admitted)
+            )
+            verdicts |= {wire: claimed(wire, self._domain) for wire in secrets}
+            for wire, verdict in verdicts.items():
                 if isinstance(verdict, Admitted):
                     try:
                         look_at_box(verdict, secrets.get(wire, b""))
                     except (BadSeal, BadBox) as fault:
-                        found[wire] = fault
-            return [found[wire] for wire in batch]
+                        verdicts[wire] = fault
+            return [verdicts[wire] for wire in batch]
 
         is_light = len(wires) - len(secrets) <= AT_ONCE_ITEMS_MAX
         at_once_max = VOUCHED_AT_ONCE_ITEMS_MAX if is_light else AT_ONCE_ITEMS_MAX
         return await lane.run_batch(check, wires, at_once_max)
 
-    def _vouch(self, admitted: Admitted, secret: bytes) -> None:
+    def _vouch(self, verdict: Admitted, secret: bytes) -> None:
         """Verify a sealed envelope against the newest validator group, and vouch for it.
 
         Errors: `BadSeal`, `BadBox`.
         """
-        self._unsealing.vouch(admitted, self._unsealing.groups.newest, secret)
+        self._unsealing.vouch(verdict, self._unsealing.groups.newest, secret)
 
-    def _try_box(self, admitted: Admitted, secret: bytes) -> None:
+    def _try_box(self, verdict: Admitted, secret: bytes) -> None:
         """Open this node's box now, so that later checks of whether it can help find it open."""
         try:
-            self._vouch(admitted, secret)
+            self._vouch(verdict, secret)
         except (BadSeal, BadBox):
             return

@@ -21,15 +21,15 @@ class UnderWay:
         self._large = LargeEnvelopes(mempool.large.owner_of)
         self._sealed: Counter[bytes] = Counter()  # by account
 
-    def admit(self, item: Admitted, checks: Checks, height: int) -> None:
+    def admit(self, verdict: Admitted, checks: Checks, height: int) -> None:
         """Check and count an envelope. Errors: `Overdrawn`, `Busy`, those of `checks`."""
-        account = item.transaction.account
+        account = verdict.transaction.account
         sealed = self._mempool.sealed_by(account) + self._sealed[account]
-        checks.check(item, height, sealed)
-        if is_paced(item) and (pace := checks.pace(account)):
-            is_on_credit = check_pace(item, pace, self._mempool.large, self._large)
+        checks.check(verdict, height, sealed)
+        if is_paced(verdict) and (pace := checks.pace(account)):
+            is_on_credit = check_pace(verdict, pace, self._mempool.large, self._large)
             if self._gate is not None:
-                self._gate.take_place(item, pace, sealed, is_on_credit=is_on_credit)
-        if is_large(item):
-            self._large.add(item.id, account)
-        self._sealed[account] += isinstance(item.transaction, SealedEnvelope)
+                self._gate.take_place(verdict, pace, sealed, is_on_credit=is_on_credit)
+        if is_large(verdict):
+            self._large.add(verdict.id, account)
+        self._sealed[account] += isinstance(verdict.transaction, SealedEnvelope)

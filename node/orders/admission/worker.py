@@ -37,13 +37,13 @@ def _prepare(message: bytes) -> Handler | None:
 
 def _finding(wire: bytes, domain: Domain, secrets: SecretCache | None) -> bytes | None:
     try:
-        found = screen(wire, domain)
+        verdict = screen(wire, domain)
     except RemoteFault:
         return None
-    if not isinstance(found, Admitted):
+    if not isinstance(verdict, Admitted):
         return None
-    if secrets is not None and isinstance(found.transaction, SealedEnvelope):
-        return secrets.secret(found.transaction.sealed.ephemeral)
+    if secrets is not None and isinstance(verdict.transaction, SealedEnvelope):
+        return secrets.secret(verdict.transaction.sealed.ephemeral)
     return b""
 
 

@@ -1,7 +1,7 @@
 """Envelopes that wait to be executed: how many are ahead of a new one, and which are reported.
 
-    if backlog.arrived(name, owner, sender, now_ms):    # then it is reported now
-    for name in backlog.executed(batch, now_ms).due:    # these are reported now
+    if backlog.arrived(envelope_id, owner, sender, now_ms):    # then it is reported now
+    for envelope_id in backlog.executed(batch, now_ms).due:    # these are reported now
 
 A validator reports only a limited number of envelopes of one owner that came through one node. The
 others keep their order, and each is reported when an earlier one was executed. So an owner's excess
@@ -82,44 +82,50 @@ class Backlog:
         """An owner's envelopes, reported or not."""
         return self._owned[owner]
 
-    def is_later(self, name: bytes) -> bool:
+    def is_later(self, envelope_id: bytes) -> bool:
         """Whether an envelope is not to be reported yet."""
-        return name in self._later
+        return envelope_id in self._later
 
-    def arrived(self, name: bytes, owner: bytes, sender: int | None, now_ms: int) -> bool:
+    def arrived(self, envelope_id: bytes, owner: bytes, sender: int | None, now_ms: int) -> bool:
         """Take an envelope that is new here; whether it can be reported now."""
         source = _Source(owner, sender)
         share = self._shares.setdefault(source, _Share())
         self._owned[owner] += 1
         if share.reported < SHARE_ITEMS_MAX and not share.later:
-            self._report(name, source, share, now_ms)
+            self._report(envelope_id, source, share, now_ms)
             return True
-        share.later[name] = None
-        self._later[name] = source
+        share.later[envelope_id] = None
+        self._later[envelope_id] = source
         return False
 
     def executed(self, batch: Iterable[bytes], now_ms: int, gone: Iterable[bytes] = ()) -> Passed:
         """Note what a block has executed, what that has overtaken, and what is at hand no more."""
-        names = list(batch)
-        times = [self._reported[name].since_ms for name in names if name in self._reported]
+        envelope_ids = list(batch)
+        times = [
+            self._reported[envelope_id].since_ms
+            for envelope_id in envelope_ids
+            if envelope_id in self._reported
+        ]
         if times:
             self._moved_ms = now_ms
         # If blocks come, and none has one of these, they have been overtaken by nothing.
         is_stuck = self._moved_ms < now_ms - OVERTAKEN_MS
         newest_ms = max(times, default=now_ms if is_stuck else 0)
-        touched = dict.fromkeys(map(self._forget, [*names, *gone]))
+        touched = dict.fromkeys(map(self._forget, [*envelope_ids, *gone]))
         while self._reported:
-            name, first = next(iter(self._reported.items()))
+            envelope_id, first = next(iter(self._reported.items()))
             if first.since_ms >= newest_ms - OVERTAKEN_MS:
                 break
-            touched[self._forget(name)] = None
-        due = [name for source in touched if source for name in self._next(source, now_ms)]
+            touched[self._forget(envelope_id)] = None
+        due: list[bytes] = []
+        for source in filter(None, touched):
+            due += self._next(source, now_ms)
         return Passed(len(times), now_ms - newest_ms if times else 0, due)
 
-    def _report(self, name: bytes, source: _Source, share: _Share, now_ms: int) -> None:
+    def _report(self, envelope_id: bytes, source: _Source, share: _Share, now_ms: int) -> None:
         share.reported += 1
         self._pushed[source.sender] += 1
-        self._reported[name] = _Reported(source, now_ms)
+        self._reported[envelope_id] = _Reported(source, now_ms)
 
     def _next(self, source: _Source, now_ms: int) -> list[bytes]:
         """Those that have room in their share now, in their order."""
@@ -127,22 +133,22 @@ class Backlog:
         if share is None:
             return []
         due = list(islice(share.later, SHARE_ITEMS_MAX - share.reported))
-        for name in due:
-            del share.later[name], self._later[name]
-            self._report(name, source, share, now_ms)
+        for envelope_id in due:
+            del share.later[envelope_id], self._later[envelope_id]
+            self._report(envelope_id, source, share, now_ms)
         return due
 
-    def _forget(self, name: bytes) -> _Source | None:
+    def _forget(self, envelope_id: bytes) -> _Source | None:
         """Where an envelope came from that does not count any longer; None if it did not."""
-        if name in self._reported:
-            source = self._reported.pop(name).source
+        if envelope_id in self._reported:
+            source = self._reported.pop(envelope_id).source
             share = self._shares[source]
             share.reported -= 1
             self._pushed[source.sender] -= 1
-        elif name in self._later:
-            source = self._later.pop(name)
+        elif envelope_id in self._later:
+            source = self._later.pop(envelope_id)
             share = self._shares[source]
-            del share.later[name]
+            del share.later[envelope_id]
         else:
             return None
         self._owned[source.owner] -= 1

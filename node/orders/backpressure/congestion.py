@@ -27,21 +27,21 @@ class Places(Generic[Place]):
     def __len__(self) -> int:
         return len(self._taken)
 
-    def __contains__(self, envelope: bytes) -> bool:
-        return envelope in self._taken
+    def __contains__(self, envelope_id: bytes) -> bool:
+        return envelope_id in self._taken
 
-    def add(self, envelope: bytes, place: Place) -> None:
+    def add(self, envelope_id: bytes, place: Place) -> None:
         """Record the place of an envelope that has none yet."""
-        self._taken[envelope] = place, self._now_ms()
+        self._taken[envelope_id] = place, self._now_ms()
 
     def expire(self) -> None:
         """Free the places that have been held for too long."""
         limit_ms = self._now_ms() - HELD_MS_MAX
         while self._taken:
-            envelope, (place, since_ms) = next(iter(self._taken.items()))
+            envelope_id, (place, since_ms) = next(iter(self._taken.items()))
             if since_ms >= limit_ms:
                 break
-            del self._taken[envelope]
+            del self._taken[envelope_id]
             self._on_free(place)
 
     def executed(
@@ -49,8 +49,8 @@ class Places(Generic[Place]):
     ) -> Iterator[tuple[Place, float]]:
         """Free the places of a block's envelopes, and yield each with its growth, from -1 to 1."""
         now_ms = self._now_ms()
-        for envelope in filter(self._taken.__contains__, batch):
-            place, since_ms = self._taken.pop(envelope)
+        for envelope_id in filter(self._taken.__contains__, batch):
+            place, since_ms = self._taken.pop(envelope_id)
             self._on_free(place)
             delay_ms = now_ms - since_ms - least_wait_ms
             yield place, 1 - min(max(delay_ms / TARGET_MS, 0), 2)

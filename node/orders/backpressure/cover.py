@@ -50,12 +50,12 @@ class OwnerWindows:
         self._windows: dict[bytes, _Window] = {}  # by owner, least recently used first
         self._places = Places(now_ms, _Place.free)
 
-    def take(self, envelope: bytes, owner: bytes, actions: int, extra: int) -> None:
+    def take(self, envelope_id: bytes, owner: bytes, actions: int, extra: int) -> None:
         """Count an envelope. The owner may have `extra` ones of any size beyond its window.
 
         Errors: `ShareWaits`.
         """
-        if envelope in self._places:
+        if envelope_id in self._places:
             return
         self._places.expire()
         window = self._window_of(owner)
@@ -64,7 +64,7 @@ class OwnerWindows:
             raise ShareWaits(TARGET_MS, RETRY_S, window.envelopes)
         place = _Place(window, 0 if is_full else actions)
         place.take()
-        self._places.add(envelope, place)
+        self._places.add(envelope_id, place)
 
     def executed(self, batch: Iterable[bytes], least_wait_ms: float) -> None:
         """Free the places of a block's envelopes. A window grows only to twice its peak use."""

@@ -20,18 +20,18 @@ class CreditWindow:
         self._places = Places(now_ms, self._free)
         self._by_owner: Counter[bytes] = Counter()
 
-    def take(self, envelope: bytes, owner: bytes, *, is_first: bool) -> None:
+    def take(self, envelope_id: bytes, owner: bytes, *, is_first: bool) -> None:
         """Give an envelope a place. Against an owner without one, each other owner counts once.
 
         Errors: `NetworkBusy`. After E117 the SDKs would send a cancellation again without its seal.
         """
-        if envelope in self._places:
+        if envelope_id in self._places:
             return
         self._places.expire()
         taken = len(self._places) if owner in self._by_owner else len(self._by_owner)
         if taken >= self._size * (FIRST_CREDIT_FACTOR if is_first else 1):
             raise NetworkBusy(TARGET_MS, RETRY_S)
-        self._places.add(envelope, owner)
+        self._places.add(envelope_id, owner)
         self._by_owner[owner] += 1
 
     def executed(self, batch: Iterable[bytes], least_wait_ms: float) -> None:

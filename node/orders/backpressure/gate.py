@@ -1,6 +1,6 @@
 """Backpressure on admission: a node takes no envelope that would wait for long.
 
-    with gate.entering(wires) as refused:         # a fault for each, or None
+    with gate.entering(wires) as refusals:        # a fault for each, or None
         ...                                       # check and keep those without one
         later = gate.arrived(fresh, shut)         # those that are not to be reported yet
     due, shut = gate.executed(batch, dropped)     # those that are to be reported now
@@ -76,11 +76,11 @@ class Gate:
     @contextmanager
     def entering(self, wires: Sequence[bytes]) -> Iterator[list[Busy | None]]:
         """For each envelope of a client why there is no room for it, or None if there is."""
-        verdicts = self._judge(wires, self._now_ms())
-        entering = verdicts.count(None)
+        refusals = self._judge(wires, self._now_ms())
+        entering = refusals.count(None)
         self._entering += entering
         try:
-            yield verdicts
+            yield refusals
         finally:
             self._entering -= entering
 
@@ -91,28 +91,28 @@ class Gate:
         if 2 * (ahead + self._backlog.later + len(wires)) <= room:  # whosever they are
             return [None] * len(wires)
         entered: Counter[bytes] = Counter()
-        verdicts: list[Busy | None] = []
+        refusals: list[Busy | None] = []
         for wire in wires:
             owner = self._owner_in(wire)
             mine = 0 if owner is None else self._backlog.owned_by(owner) + entered[owner]
             if owner is not None and mine >= room - ahead:
-                verdicts.append(self._refusal(mine, ahead, now_ms))
+                refusals.append(self._refusal(mine, ahead, now_ms))
                 continue
-            verdicts.append(None)
+            refusals.append(None)
             if owner is not None:
                 entered[owner] += 1
                 ahead += 1
-        return verdicts
+        return refusals
 
     def _owner_in(self, wire: bytes) -> bytes | None:
         """Who claims to have sent an envelope; None if it is at hand, or malformed."""
         if self._mempool.has_wire(wire):
             return None
         try:
-            claim: Transaction = codec.decode(_TRANSACTION, wire, bytes_max=ENVELOPE_BYTES_MAX)
+            envelope: Transaction = codec.decode(_TRANSACTION, wire, bytes_max=ENVELOPE_BYTES_MAX)
         except (Malformed, Oversized):
             return None
-        return self._owner_of(claim.account)
+        return self._owner_of(envelope.account)
 
     def _owner_of(self, address: bytes) -> bytes:
         """The main account of the owner of the one at `address`; `NOBODY` if there is none."""
@@ -130,22 +130,22 @@ class Gate:
             return ShareWaits(wait_ms, retry_s, mine)
         return NetworkBusy(wait_ms, retry_s)
 
-    def take_place(self, item: Admitted, pace: Pace, sealed: int, *, is_on_credit: bool) -> None:
+    def take_place(self, verdict: Admitted, pace: Pace, sealed: int, *, is_on_credit: bool) -> None:
         """Count a paced envelope in its window, after `sealed` others of its account.
 
         The node's own account needs no place: it relays payments, which have their own bound.
 
         Errors: `Busy`.
         """
-        owner = self._mempool.large.owner_of(item.transaction.account)
+        owner = self._mempool.large.owner_of(verdict.transaction.account)
         if owner == self._own_account:
             return
         if is_on_credit:
-            is_first = pace.covered == 0 and not sealed and not is_large(item)
-            self._credit.take(item.id, owner, is_first=is_first)
-        elif not pace.spares(item):
-            extra = pace.paid + (0 if is_large(item) else pace.reveals)
-            self._cover.take(item.id, owner, expected_actions(item), extra)
+            is_first = pace.covered == 0 and not sealed and not is_large(verdict)
+            self._credit.take(verdict.id, owner, is_first=is_first)
+        elif not pace.spares(verdict):
+            extra = pace.paid + (0 if is_large(verdict) else pace.reveals)
+            self._cover.take(verdict.id, owner, expected_actions(verdict), extra)
 
     def arrived(self, fresh: Iterable[Held], shut: Collection[bytes]) -> frozenset[bytes]:
         """Take envelopes that are new here; the ids of those that are to be reported later.
@@ -155,18 +155,18 @@ class Gate:
         now_ms = self._now_ms()
         self._forecast.arrived(now_ms)
         later = []
-        for item in fresh:
-            verdict, owner = item.verdict, NOBODY
+        for held in fresh:
+            verdict, owner = held.verdict, NOBODY
             if isinstance(verdict, Admitted):
                 owner = self._owner_of(verdict.transaction.account)
-            if not self._backlog.arrived(verdict.id, owner, item.sender, now_ms):
+            if not self._backlog.arrived(verdict.id, owner, held.sender, now_ms):
                 later.append(verdict.id)
         self._shut.update(set(later).intersection(shut))
         return frozenset(later)
 
-    def later(self, names: Iterable[bytes], shut: Collection[bytes]) -> frozenset[bytes]:
-        """Those of `names` that are to be reported later; see again which are `shut`."""
-        seen = frozenset(names)
+    def later(self, envelope_ids: Iterable[bytes], shut: Collection[bytes]) -> frozenset[bytes]:
+        """Those of `envelope_ids` that are to be reported later; see again which are `shut`."""
+        seen = frozenset(envelope_ids)
         found = frozenset(filter(self._backlog.is_later, seen))
         self._shut = (self._shut - seen) | found.intersection(shut)
         return found

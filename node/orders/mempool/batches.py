@@ -90,12 +90,12 @@ class Batches:
         await self._gathered.send(None)
 
     async def _gather(self, commit: Finalized) -> ReadyBatch:
-        ids = commit.batch
-        wanted = missing(self._mempool, ids)
+        wanted = missing(self._mempool, commit.batch)
         fetched: dict[bytes, bytes] = {}
         if wanted and self.fetch is not None:
             fetched = await self.fetch(commit.block.height, wanted)
-        return ReadyBatch(commit, *gather(self._mempool, ids, fetched, self._domain), len(fetched))
+        wires, verdicts = gather(self._mempool, commit.batch, fetched, self._domain)
+        return ReadyBatch(commit, wires, verdicts, len(fetched))
 
     async def take(self) -> list[ReadyBatch]:
         taken: list[ReadyBatch] = []

@@ -88,8 +88,8 @@ class Mempool:
         self.passed: Passed = _unheard
         """Hears of each block's batch, and of the other envelopes that wait no longer."""
 
-    def __contains__(self, envelope: bytes) -> bool:
-        return envelope in self._held
+    def __contains__(self, envelope_id: bytes) -> bool:
+        return envelope_id in self._held
 
     def has_wire(self, wire: bytes) -> bool:
         """Whether the envelope with these bytes is at hand; cheaper than computing its id."""
@@ -99,8 +99,8 @@ class Mempool:
     def is_full(self) -> bool:
         return len(self._held) >= ENVELOPES_ITEMS_MAX or self._bytes >= ENVELOPES_BYTES_MAX
 
-    def get(self, envelope: bytes) -> Held | None:
-        return self._held.get(envelope)
+    def get(self, envelope_id: bytes) -> Held | None:
+        return self._held.get(envelope_id)
 
     def add(
         self, wire: bytes, verdict: Admitted | Refused, height: int, sender: int | None = None
@@ -159,22 +159,22 @@ class Mempool:
 
     def unexecuted(self) -> Iterator[Held]:
         """Envelopes that were not executed, oldest first; not to be kept over a wait."""
-        return (held for name, held in self._held.items() if name not in self._done)
+        return (held for envelope_id, held in self._held.items() if envelope_id not in self._done)
 
-    def is_executed(self, envelope: bytes) -> bool:
+    def is_executed(self, envelope_id: bytes) -> bool:
         """Whether it was executed within `EXECUTED_HEIGHTS_MAX`."""
-        return envelope in self._done
+        return envelope_id in self._done
 
-    def executed(self, envelopes: Collection[bytes], height: int) -> list[bytes]:
+    def executed(self, batch: Collection[bytes], height: int) -> list[bytes]:
         """Note what the block at `height` executed; the ids of those dropped now."""
         late = []  # came after their blocks, as from a validator that is behind
         while self._late and self._late[0][0] <= height:
             late.append(self._late.popleft()[1])
-        for envelope in (*envelopes, *late):
-            if envelope in self._held and envelope not in self._done:
-                self._done.add(envelope)
-                self._count(self._held[envelope], -1)
-                self._executed.append((height, envelope))
+        for envelope_id in (*batch, *late):
+            if envelope_id in self._held and envelope_id not in self._done:
+                self._done.add(envelope_id)
+                self._count(self._held[envelope_id], -1)
+                self._executed.append((height, envelope_id))
         dropped = []
         waiting_bytes = self._pushed_bytes.total()
         while self._executed and (
@@ -182,35 +182,37 @@ class Mempool:
             or len(self._executed) > EXECUTED_ITEMS_MAX
             or self._bytes - waiting_bytes > EXECUTED_BYTES_MAX
         ):
-            envelope = self._executed.popleft()[1]
-            self._done.discard(envelope)
-            dropped += self._drop(envelope)
+            envelope_id = self._executed.popleft()[1]
+            self._done.discard(envelope_id)
+            dropped += self._drop(envelope_id)
         while self._arrived:
-            arrived, envelope = self._arrived[0]
-            held = self._held.get(envelope)
+            arrived, envelope_id = self._arrived[0]
+            held = self._held.get(envelope_id)
             # One that was executed, forgotten and came again has a later entry, too.
-            is_waiting = held is not None and held.height == arrived and envelope not in self._done
+            is_waiting = (
+                held is not None and held.height == arrived and envelope_id not in self._done
+            )
             if is_waiting and arrived >= height - WAITING_HEIGHTS_MAX:
                 break
             self._arrived.popleft()
             if is_waiting:
                 self._expired += 1
-                self._count(self._held[envelope], -1)
-                dropped += self._drop(envelope)
-        self.passed(envelopes, dropped + late)
+                self._count(self._held[envelope_id], -1)
+                dropped += self._drop(envelope_id)
+        self.passed(batch, dropped + late)
         return dropped
 
     def statistics(self) -> MempoolStatistics:
         waiting = len(self._held) - len(self._done)
         return MempoolStatistics(len(self._held), self._bytes, waiting, self._expired)
 
-    def _drop(self, envelope: bytes) -> list[bytes]:
-        held = self._held.pop(envelope, None)
+    def _drop(self, envelope_id: bytes) -> list[bytes]:
+        held = self._held.pop(envelope_id, None)
         if held is None:
             return []
         self._wires.discard(held.wire)
         self._bytes -= len(held.wire)
-        return [envelope]
+        return [envelope_id]
 
 
 def _room(envelopes: int, size: int) -> float:

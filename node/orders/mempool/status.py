@@ -19,17 +19,21 @@ LOOKUP_WAIT_S_MAX = 1.0  # for one of them; then E605
 _threads: "trio.lowlevel.RunVar[trio.CapacityLimiter]" = trio.lowlevel.RunVar("lookup_threads")
 
 
-def held_status(mempool: Mempool, name: bytes) -> EnvelopeStatus | None:
+def held_status(mempool: Mempool, envelope_id: bytes) -> EnvelopeStatus | None:
     """The status of an envelope that is not recorded; None if it is not at hand."""
-    held = mempool.get(name)
+    held = mempool.get(envelope_id)
     if held is None:
         return None
-    return EnvelopeStatus("0x" + name.hex(), "accepted", None, None, "", [], _last_valid(held))
+    return EnvelopeStatus(
+        "0x" + envelope_id.hex(), "accepted", None, None, "", [], _last_valid(held)
+    )
 
 
-async def recorded_status(index: Index, settled: Settled, name: bytes) -> EnvelopeStatus | None:
+async def recorded_status(
+    index: Index, settled: Settled, envelope_id: bytes
+) -> EnvelopeStatus | None:
     """The status of an envelope by the index; None if that lacks it. Errors: `HISTORY_FAILURES`."""
-    if (outcome := await _outcome(index, name)) is None:
+    if (outcome := await _outcome(index, envelope_id)) is None:
         return None
     row, rejections = outcome
     first_codes = {item.action: item.code for item in reversed(rejections)}
@@ -37,7 +41,7 @@ async def recorded_status(index: Index, settled: Settled, name: bytes) -> Envelo
     if state == EXECUTED and row.ended <= settled.committed:
         state = "final" if row.ended <= settled.final else "committed"
     return EnvelopeStatus(
-        "0x" + name.hex(),
+        "0x" + envelope_id.hex(),
         state,
         row.height,
         row.position,
@@ -46,24 +50,24 @@ async def recorded_status(index: Index, settled: Settled, name: bytes) -> Envelo
     )
 
 
-async def _outcome(index: Index, name: bytes) -> Outcome | None:
+async def _outcome(index: Index, envelope_id: bytes) -> Outcome | None:
     """Find an outcome. A recent one is found whatever the state of the history is."""
-    if (recent := index.history.recent.certain(name)) is not None:
+    if (recent := index.history.recent.certain(envelope_id)) is not None:
         await trio.lowlevel.checkpoint()
         return recent
     try:
         with trio.move_on_after(LOOKUP_WAIT_S_MAX):
-            return await trio.to_thread.run_sync(_stored, index, name, limiter=_limiter())
+            return await trio.to_thread.run_sync(_stored, index, envelope_id, limiter=_limiter())
         raise HistoryBehind("too many requests wait for it")
     except HISTORY_FAILURES:
-        if (recent := index.history.recent.get(name)) is None:
+        if (recent := index.history.recent.get(envelope_id)) is None:
             raise
         return recent
 
 
-def _stored(index: Index, name: bytes) -> Outcome | None:
-    row = index.transaction(name)
-    return None if row is None else (row, index.rejections(name, REJECTIONS_SHOWN_ITEMS_MAX))
+def _stored(index: Index, envelope_id: bytes) -> Outcome | None:
+    row = index.transaction(envelope_id)
+    return None if row is None else (row, index.rejections(envelope_id, REJECTIONS_SHOWN_ITEMS_MAX))
 
 
 def _limiter() -> trio.CapacityLimiter:

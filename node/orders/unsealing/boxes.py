@@ -22,8 +22,8 @@ class Boxes:
         self._shares: OrderedDict[bytes, bytes] = OrderedDict()
         self._lock = Lock()
 
-    def __contains__(self, name: bytes) -> bool:
-        return name in self._shares
+    def __contains__(self, envelope_id: bytes) -> bool:
+        return envelope_id in self._shares
 
     def recall(self, consensus: bytes, private: bytes) -> None:
         """Open what was sealed to this node while it had these keys, too."""
@@ -51,15 +51,15 @@ class Boxes:
         secret = secret or self.secrets.secret(locked.sealed.ephemeral)
         return open_box_by(locked.sealed, locked.context, group, place, secret)
 
-    def keep(self, name: bytes, shares: bytes) -> None:
+    def keep(self, envelope_id: bytes, shares: bytes) -> None:
         """Keep the shares in the envelope with this id, if there are any."""
         if shares:
             with self._lock:
-                self._shares[name] = shares
+                self._shares[envelope_id] = shares
                 if len(self._shares) > OWN_SHARES_ITEMS_MAX:
                     self._shares.popitem(last=False)
 
-    def pop(self, name: bytes) -> bytes:
+    def pop(self, envelope_id: bytes) -> bytes:
         """Remove the shares in the envelope with this id; `b""` if none are kept."""
         with self._lock:
-            return self._shares.pop(name, b"")
+            return self._shares.pop(envelope_id, b"")

@@ -1,6 +1,6 @@
 """Opens sealed envelopes once their place in the sequence is fixed (docs/fairness.md).
 
-    unsealing.helps(admitted, epoch)             # what this validator reports of an envelope
+    unsealing.helps(verdict, epoch)              # what this validator reports of an envelope
     unsealing.release(height, epoch, sealed)     # the block is final: own shares go to everybody
     openings = await unsealing.openings(height, groups)     # as soon as enough shares have come
 
@@ -166,28 +166,28 @@ class Unsealing:
 
     # Before an envelope has its place
 
-    def prepare(self, admitted: Iterable[Admitted]) -> None:
+    def prepare(self, verdicts: Iterable[Admitted]) -> None:
         """Compute in one batch the secrets that `vouch` will need for these envelopes."""
         if self._boxes.part(self.groups.newest, self.groups) is not None:
             self._boxes.secrets.fill(
-                item.transaction.sealed.ephemeral
-                for item in admitted
-                if isinstance(item.transaction, SealedEnvelope)
+                verdict.transaction.sealed.ephemeral
+                for verdict in verdicts
+                if isinstance(verdict.transaction, SealedEnvelope)
             )
 
-    def vouch(self, admitted: Admitted, epoch: int, secret: bytes = b"") -> None:
+    def vouch(self, verdict: Admitted, epoch: int, secret: bytes = b"") -> None:
         """Check a sealed envelope as far as this node can; `secret` is that of its box by the
         present sealing key, if a worker has computed it. Errors: `BadSeal`, `BadBox`."""
-        envelope = admitted.transaction
+        envelope = verdict.transaction
         if isinstance(envelope, SealedEnvelope):
             group = self.groups.opening(envelope, epoch)
-            if admitted.id not in self._boxes:
+            if verdict.id not in self._boxes:
                 shares = self._boxes.open(envelope, group, self.groups, secret)
-                self._boxes.keep(admitted.id, shares)
+                self._boxes.keep(verdict.id, shares)
 
-    def has_opened_box(self, admitted: Admitted) -> bool:
+    def has_opened_box(self, verdict: Admitted) -> bool:
         """Whether this node has its shares in an envelope, so that `helps` takes no time."""
-        return admitted.id in self._boxes
+        return verdict.id in self._boxes
 
     def opens_seed(self, block: Block, network: bytes) -> bool:
         """Whether the seed in a proposal can be opened as far as this node sees: it votes for no
@@ -200,12 +200,12 @@ class Unsealing:
             return False
         return True
 
-    def has_part(self, admitted: Admitted, epoch: int) -> bool:
+    def has_part(self, verdict: Admitted, epoch: int) -> bool:
         """Whether an envelope was sealed to this node, too, or is open.
 
         It was not if the node came into the set later, or has lost the keys that it had then.
         """
-        envelope = admitted.transaction
+        envelope = verdict.transaction
         if not isinstance(envelope, SealedEnvelope):
             return True
         try:
@@ -214,14 +214,14 @@ class Unsealing:
             return False
         return self._boxes.part(group.epoch, self.groups) is not None
 
-    def helps(self, admitted: Admitted, epoch: int) -> bool:
+    def helps(self, verdict: Admitted, epoch: int) -> bool:
         """Whether this node will do its part in opening an envelope: its report says so."""
         try:
-            if not self.has_opened_box(admitted):
-                self.vouch(admitted, epoch)
+            if not self.has_opened_box(verdict):
+                self.vouch(verdict, epoch)
         except (BadSeal, BadBox):
             return False
-        return self.has_part(admitted, epoch)
+        return self.has_part(verdict, epoch)
 
     # Once it has
 
@@ -271,9 +271,9 @@ class Unsealing:
         self._punctuality.expect(height, owed, batch.epoch, _now_ms())
         own = [item.own for item in batch.items.values()]
         if any(own):
-            wire = codec.encode(Shares(height, own))
-            self._released.keep(height, wire)
-            self._network.broadcast(NodeKind.SHARES, wire)
+            message = codec.encode(Shares(height, own))
+            self._released.keep(height, message)
+            self._network.broadcast(NodeKind.SHARES, message)
             # A validator that left last epoch still has its part in what was sealed in it.
             boxes = self._boxes
             part = boxes.part(batch.epoch, groups) or boxes.part(batch.epoch - 1, groups)
@@ -310,9 +310,9 @@ class Unsealing:
     def on_wanted(self, payload: bytes, sender: int) -> None:
         """Repeat own shares to a validator that lacks some. Errors: `Malformed`, `Oversized`."""
         wanted = codec.decode(SharesWanted, payload, bytes_max=SHARES_WANTED_BYTES_MAX)
-        wire = self._released.get(wanted.height)
-        if wire is not None:
-            self._network.send(sender, NodeKind.SHARES, wire)
+        message = self._released.get(wanted.height)
+        if message is not None:
+            self._network.send(sender, NodeKind.SHARES, message)
 
     def known(self, height: int) -> bytes:
         """Everybody's shares in a final batch as far as they are known here, as `AllShares`."""
