@@ -1,4 +1,4 @@
-// The amount to offer for one that is refused, as in `client/markets/nearest_amount.py`.
+// The amount to offer for one that is refused, as in `outcry/client/markets/nearest_amount.py`.
 
 const DOUBLINGS_MAX = 64n; // and as many halvings; an amount that is further away is not found
 const UNITS_MAX = 2n ** 63n - 1n;

@@ -1,4 +1,4 @@
-// The ledger's entries for a private history, as in features/notes/client/ledger.py.
+// The ledger's entries for a private history, as in outcry/features/notes/client/ledger.py.
 
 import { type LedgerEntry, marginToken } from "@outcry/protocol";
 import type { Amount, Holdings, Movement } from "@outcry/protocol/notes";

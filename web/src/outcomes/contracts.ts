@@ -1,4 +1,4 @@
-// The arithmetic of contracts, as in features/outcomes. Prices are hundredths of a payout.
+// The arithmetic of contracts, as in outcry/features/outcomes. Prices are hundredths of a payout.
 
 import {
   CONTRACT_TICKS,

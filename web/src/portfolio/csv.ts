@@ -1,5 +1,5 @@
-// A ledger as CSV, with the rows of `outcry export` (client/ledger/formats.py). Programs read these
-// words, so they are not translated.
+// A ledger as CSV, with the rows of `outcry export` (outcry/client/ledger/formats.py).
+// Programs read these words, so they are not translated.
 
 import type { LedgerEntry } from "@outcry/protocol";
 import { entryOf, NO_FEE, plus } from "./entries.ts";

@@ -1,5 +1,5 @@
 // An owner's ledger: the node's pages, what the vault's logs add, and the check of their sum.
-// client/ledger has the same for the command.
+// outcry/client/ledger has the same for the command.
 
 import type { Api, LedgerEntry, LedgerPage, Token } from "@outcry/protocol";
 import type { Move } from "@outcry/protocol/vault";

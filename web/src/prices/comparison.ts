@@ -1,4 +1,4 @@
-// Compares a price with the reference price, as `client/prices/price_check.py` does.
+// Compares a price with the reference price, as `outcry/client/prices/price_check.py` does.
 //
 // Prices are quote tokens for one base token. They are only shown, so floats are exact enough.
 
