@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from outcry.exchange.admission import ENVELOPE_BYTES_MAX, SINCE
+from outcry.exchange.admission import ENVELOPE_BYTES_MAX
 from outcry.exchange.exchange import LIFETIME_HEIGHTS_MAX
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.matching.fillability import FOK_MAKERS_MAX
@@ -20,18 +20,14 @@ from outcry.exchange.types.network import NODE_RECORD_BYTES_MAX
 from outcry.exchange.types.resolutions import NOTICE_DAYS_MIN
 from outcry.exchange.work.meter import ENVELOPE_STEPS_MAX
 from outcry.features.amm.types.terms import OWNER_POSITIONS_MAX, SPONSORS_MAX
-from outcry.features.credentials.types.actions import ShowCredential
 from outcry.features.leases.rules import LEASES_ITEMS_MAX, LEASES_PER_OWNER_ITEMS_MAX
 from outcry.features.marketplace.types.terms import DAY_MS, REVIEW_MS
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX, REST_MS
 from outcry.features.notes.rules.limits import SECOND_ITEMS_MAX
-from outcry.features.pricing.types.actions import BuySubscription
 from outcry.features.rooms.rules import ROOMS_ITEMS_MAX
 from outcry.features.staking.rules.elections import VALIDATORS_REGISTERED_MAX
-from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.primitives.ipfs.dagpb import LINKS_MAX
 from outcry.primitives.notes.cover import STANDARD_DIGITS
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.primitives.runtime.installing import EXTRAS
 from outcry.primitives.sealing.sealed import PLAIN_BYTES_MAX
 from tests.test_faults import ERRORS
@@ -51,10 +47,7 @@ LIMITS = {
     "E208": [f"at most {OPEN_ORDERS_PER_ACCOUNT_MAX:,} open orders"],
     "E210": [f"at most {WITHDRAWALS_PER_OWNER_MAX} withdrawals"],
     "E221": [f"more than {NODE_RECORD_BYTES_MAX} bytes"],
-    "E225": [
-        f"{VALIDATORS_REGISTERED_MAX:,} registered validators",
-        f"{REGISTRATIONS_ITEMS_MAX} before version {BALLOTS_VERSION}",
-    ],
+    "E225": [f"{VALIDATORS_REGISTERED_MAX:,} registered validators"],
     "E234": [f"below a {BOND_RATIO}th of the order"],
     "E236": [
         f"{WAITING_OWNER_ITEMS_MAX:,} actions of one owner",
@@ -71,10 +64,7 @@ LIMITS = {
     "E283": [f"have {NAMES_PER_OWNER_ITEMS_MAX} names", f"counts for {REST_DAYS}"],
     "E286": [f"at most {ROOMS_ITEMS_MAX} community rooms"],
     "E287": [f"has had {MARKETS_EVER_ITEMS_MAX:,} markets"],
-    "E329": [f"version {SINCE[ShowCredential]} of"],
     "E330": [EXTRAS["credentials"]],
-    "E992": [f"version {BALLOTS_VERSION}"],
-    "E341": [f"version {SINCE[BuySubscription]} of"],
     "E368": [f"within {REVIEW_MS // DAY_MS} days"],
     "E670": [f"its {ENVELOPE_STEPS_MAX} steps"],
     "E674": [f"{SPONSORS_MAX} sponsors"],

@@ -38,9 +38,9 @@ class RoomExists(ActionFault, code="E328"):
 
 
 class NoCredentials(ActionFault, code="E329"):
-    """Credentials need a network with staking, and version 7 of the protocol."""
+    """Credentials need a network with staking."""
 
-    advice = "ask the operators for an upgrade, or use another network"
+    advice = "use another network"
 
 
 class AnonCredsMissing(LocalFault, code="E330"):

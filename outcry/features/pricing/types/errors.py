@@ -10,9 +10,9 @@ class FeeAboveBound(ActionFault, code="E340"):
 
 
 class NoPaidServices(ActionFault, code="E341"):
-    """The network sells no services: that needs staking, and version 7 of the protocol."""
+    """The network sells no services: that needs staking."""
 
-    advice = "see its version with outcry status"
+    advice = "use another network"
 
     def __init__(self) -> None:
         super().__init__(f"paid services need a network with staking and version 7; {self.advice}")

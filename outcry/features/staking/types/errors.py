@@ -38,7 +38,7 @@ class KeyTaken(ActionFault, code="E224"):
 
 
 class RegistryFull(ActionFault, code="E225"):
-    """The network has 4,096 registered validators (256 before version 9), and none can make way.
+    """The network has 4,096 registered validators, and none can make way.
 
     One that is neither of the genesis nor in the present set makes way for a larger stake.
     """
@@ -71,9 +71,9 @@ class RotatedAlready(ActionFault, code="E230"):
 
 
 class NoDelegation(ActionFault, code="E992"):
-    """The network has no ballots, commissions or delegations: they need staking and version 9."""
+    """The network has no ballots, commissions or delegations: they need staking."""
 
-    advice = "see its version with outcry status"
+    advice = "use another network"
 
     def __init__(self) -> None:
         super().__init__(
