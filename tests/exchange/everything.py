@@ -73,7 +73,7 @@ from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.election.scores import SCORE_ONE
 from outcry.primitives.ipfs.cid import RAW, cid_of
 from tests.exchange.money.fee_world import DAY_MS
-from tests.exchange.staking.staking_world import VALIDATORS, StakingWorld, unproved
+from tests.exchange.staking.staking_world import OPERATORS, VALIDATORS, StakingWorld, unproved
 from tests.exchange.world import NETWORK, Trader, make_genesis
 
 COMPANY, FUND = Trader(111).address, Trader(112).address  # both trade, too
@@ -178,9 +178,7 @@ class Everything(StakingWorld):
             slashes={first: self.dice.choice([1, 50_000, 10**6])},
             jailed=(second,),
             released=(third,),
-            qualities={
-                item.address: SCORE_ONE * self.dice.randrange(9) // 8 for item in self.traders
-            },
+            qualities={one: SCORE_ONE * self.dice.randrange(9) // 8 for one in OPERATORS},
             transactions=asked,
         )
 

@@ -1,4 +1,4 @@
-"""Valid actions after which versions 2 to 5 place a child order of a negative size.
+"""Valid actions that tempt a parent order to place a child of a negative size.
 
 A stop of the same owner trades between the children of two orders that follow the volume.
 """
@@ -26,17 +26,16 @@ def must(world, trader, *actions):
 
 
 def before_the_halt(world):
-    """The envelope whose trade takes more from Bob than he has free."""
+    """The envelope whose trade would then take more from Bob than he has free."""
     must(world, world.bob, buy(100, 1), buy(99, 200), sell(101, 2), sell(110, 10))
     must(world, world.bob, Withdraw(QUOTE, world.balance(world.bob, QUOTE)[0], world.bob.address))
     must(world, world.alice, *stop_between_children(110, 500, 200))
     return world.newcomer().envelope(buy(101, 2, lifetime=IOC))
 
 
-def before_the_theft(version):
-    """A world in which Bob offers one lot, and the envelope whose trade makes him buy."""
+def before_the_theft():
+    """A world in which Bob offers one lot, and the envelope whose trade would then make him buy."""
     world = World(markets=[Market("BASE-QUOTE", 0, 1, 10, 2, 1_000, 2_000)])
-    world.version = version
     friend, other = world.newcomer(), Trader(4)
     world.run(report=[world.chain.add(FEES, token, 10_000) for token in (BASE, QUOTE)])
     must(world, world.bob, sell(2_000, 1))

@@ -6,8 +6,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from outcry.exchange import BlockInput, Exchange, Refused, Withdrawal
-from outcry.exchange.admission import SINCE
 from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX, WITHDRAWALS_PER_OWNER_MAX
+from outcry.exchange.protocol import FEATURE_OF
 from outcry.exchange.types.actions import AtMarket, Cancel, CancelAll, Transfer, Withdraw
 from outcry.exchange.types.events import Event, RollupCut, Withdrawn
 from outcry.exchange.types.faults import BlockOutOfOrder, InvalidGenesis, StateCorrupt
@@ -20,6 +20,7 @@ from tests.exchange.world import (
     ALL,
     BASE,
     FEES,
+    FREE_PAYOUTS,
     NETWORK,
     QUOTE,
     Trader,
@@ -50,7 +51,7 @@ def test_heights_follow_each_other_and_time_does_not_go_back():
 
 
 def test_withdrawals_are_taken_at_once_and_cut_after_the_interval():
-    world = World()
+    world = World(tokens=FREE_PAYOUTS)
     world.run(world.alice.envelope(Withdraw(QUOTE, 10, TO)), time_ms=1_000)
     world.run(world.bob.envelope(Withdraw(BASE, 20, TO), Withdraw(BASE, 5, TO)), time_ms=1_500)
     assert world.balance(world.alice, QUOTE) == (999_990, 0)
@@ -70,7 +71,7 @@ def test_withdrawals_are_taken_at_once_and_cut_after_the_interval():
 
 def test_withdrawals_beyond_one_rollup_block_wait_for_the_next():
     traders = [Trader(number) for number in range(10, 16)]
-    world = World(funded=False)
+    world = World(funded=False, tokens=FREE_PAYOUTS)
     for trader in traders:
         world.chain.add(trader.address, BASE, 100)
     world.run(*(trader.authorize() for trader in traders), report=world.chain.entries)
@@ -105,7 +106,7 @@ def test_reserved_funds_cannot_be_withdrawn():
 
 
 def test_an_owner_has_a_limited_number_of_waiting_withdrawals():
-    world = World()
+    world = World(tokens=FREE_PAYOUTS)
     out = Withdraw(BASE, 1, TO)
     world.run(world.alice.envelope(*[out] * WITHDRAWALS_PER_OWNER_MAX), time_ms=500)
     assert codes(world.run(world.alice.envelope(out), time_ms=600)) == ["E210"]
@@ -194,7 +195,7 @@ def test_statistics_count_what_is_there():
     world = World()
     world.run(world.alice.envelope(sell(1, 5)), world.bob.envelope(buy(1, 2)))
     found = world.exchange.statistics()
-    assert (found.accounts, found.open_orders, found.trades, found.height) == (4, 1, 1, 2)
+    assert (found.accounts, found.open_orders, found.trades, found.height) == (5, 1, 1, 2)
     assert (found.inbox.consumed, found.waiting_withdrawals) == (4, 0)
 
 
@@ -285,7 +286,7 @@ def test_a_signature_or_expiry_that_differs_gives_another_root():
     assert len(roots) == 2
 
 
-@pytest.mark.parametrize("kinds", [Event.__subclasses__(), (*SINCE, AtMarket)])
+@pytest.mark.parametrize("kinds", [Event.__subclasses__(), (*FEATURE_OF, AtMarket)])
 def test_no_two_kinds_share_a_tag(kinds):
     tags = [kind.__struct_config__.tag for kind in kinds]
     assert len(set(tags)) == len(tags) > 1

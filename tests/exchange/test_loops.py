@@ -89,7 +89,7 @@ def test_self_trade_prevention_that_makes_no_progress_fails_the_block(rules):
 def test_a_closed_market_costs_a_block_next_to_nothing():
     def lines(markets):
         world = World()
-        world.version, context = 6, world.exchange.context
+        context = world.exchange.context
         for number in range(markets):
             market = Market(f"BASE-QUOTE{number}", 0, 1, 1_000, 2, 1_000, 2_000, BANDED)
             context.engine.close_book(context.open_market(market))
@@ -99,7 +99,6 @@ def test_a_closed_market_costs_a_block_next_to_nothing():
     assert lines(200) - lines(100) <= 100 * 3
 
 
-@pytest.mark.parametrize(("version", "children"), [(5, 0), (6, 3)])
 @pytest.mark.parametrize(
     ("module", "limit", "parent"),
     [
@@ -116,15 +115,13 @@ def test_a_closed_market_costs_a_block_next_to_nothing():
         ),
     ],
 )
-def test_more_markets_than_a_block_has_children_starve_none(
-    monkeypatch, module, limit, parent, version, children
-):
+def test_more_markets_than_a_block_has_children_starve_none(monkeypatch, module, limit, parent):
     monkeypatch.setattr(module, limit, 2)
     world = World(markets=[Market(f"BASE-QUOTE{n}", 0, 1, 1_000, 2, 0, 0) for n in range(3)])
-    world.version, carol = version, world.newcomer()
+    carol = world.newcomer()
     result = world.run(
         world.bob.envelope(*(sell(100, 10, market=n) for n in range(3))),
         world.alice.envelope(*(parent(buy(100, 2, market=n, lifetime=IOC)) for n in range(3))),
         carol.envelope(*(buy(100, 2, market=n) for n in range(3))),
     )
-    assert sum(type(event) is ChildPlaced for event in result.events) == children
+    assert sum(type(event) is ChildPlaced for event in result.events) == 3

@@ -3,8 +3,8 @@
 import pytest
 
 from outcry.exchange import admit
-from outcry.exchange.admission import SINCE
 from outcry.exchange.envelope import NOBODY, Scope, sign_authorization
+from outcry.exchange.protocol import FEATURE_OF
 from outcry.exchange.types.actions import (
     CancelAll,
     Lifetime,
@@ -265,7 +265,7 @@ def test_what_a_broker_has_placed_outlives_his_key(world):
 
 def test_what_a_broker_can_ask_for_is_known():
     """An action needs the scope TRADE unless its class says more, which a new one may have to."""
-    open_to_brokers = {kind for kind in SINCE if kind.scope is Scope.TRADE}
+    open_to_brokers = {kind for kind in FEATURE_OF if kind.scope is Scope.TRADE}
     assert {kind.__name__ for kind in open_to_brokers} == {
         *("Place", "PlaceUntil", "Conditional", "Replace", "Commit", "Reveal", "Together"),
         *("Reduce", "Bracket", "Iceberg", "Twap", "Participate", "AllOrNone"),

@@ -15,9 +15,10 @@ from outcry.exchange.money.owners import Owners
 from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.money.withdrawals import WithdrawalQueue
+from outcry.exchange.orders import parents
 from outcry.exchange.orders.expiry import Expiries
 from outcry.exchange.orders.triggers import Triggers
-from outcry.exchange.protocol import NEWEST, VERSIONS
+from outcry.exchange.protocol import VERSIONS
 from outcry.exchange.recovery import OWNER_PAUSES_MAX
 from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import (
@@ -25,13 +26,14 @@ from outcry.exchange.types.actions import (
     CancelAll,
     Conditional,
     Lifetime,
+    Participate,
     PlaceUntil,
     Together,
     Transfer,
     Trigger,
     Withdraw,
 )
-from outcry.exchange.types.events import Closed, Disarmed, Filled, Withdrawn
+from outcry.exchange.types.events import ChildPlaced, Closed, Disarmed, Filled, Withdrawn
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import Budget, Market, MarketRules
 from outcry.exchange.types.pauses import Paused, Resumed
@@ -43,7 +45,6 @@ from outcry.features.staking.types.events import Slashed
 from outcry.node.execution.rehearsal import is_failure_of_block, rehearse
 from outcry.node.faults import TrialLost
 from tests.exchange.loan_world import LoanWorld
-from tests.exchange.negative_child import before_the_halt
 from tests.exchange.perpetual_world import of
 from tests.exchange.recovering import Planted, Recovering, plant, plant_fatal_price
 from tests.exchange.staking.staking_world import StakingWorld
@@ -59,12 +60,25 @@ RULES = {
 }
 
 
-class Network(Recovering):
-    version = 5
+class Governed(StakingWorld, Recovering):
+    def resume(self):
+        """Let the operators end the first pause, and return the block in which it ends."""
+        for operator in self.operators:
+            self.ask(operator, Resume(self.exchange.pauses.in_force[0].height))
+        return self.begin()
+
+
+class Network(Governed):
+    """Two markets, in which Alice and Bob trade."""
 
     def __init__(self, rules=RULES["continuous"]):
         first = Market("BASE-QUOTE", BASE, QUOTE, 1_000, 2, 1_000, 2_000, rules)
-        super().__init__(markets=[first, Market("BASE-QUOTE2", BASE, QUOTE, 1_000, 2, 0, 0)])
+        self.markets = [first, Market("BASE-QUOTE2", BASE, QUOTE, 1_000, 2, 0, 0)]
+        super().__init__()
+        self.endow(self.alice, self.bob)
+
+    def make_exchange(self, **changes):
+        return super().make_exchange(markets=self.markets, **changes)
 
     def trade(self, market=0):
         """The trades within a second after two orders that meet."""
@@ -76,7 +90,7 @@ class Network(Recovering):
     def withdraw(self, trader):
         return self.run(trader.envelope(Withdraw(QUOTE, 10, trader.address)))
 
-    def traders(self, count):
+    def crowd(self, count):
         found = [Trader(number) for number in range(10, 10 + count)]
         deposits = [self.chain.add(trader.address, QUOTE, 100) for trader in found]
         self.run(*(trader.authorize() for trader in found), report=deposits)
@@ -90,9 +104,7 @@ def fatal_price(monkeypatch):
 
 @pytest.mark.exhaustive
 @pytest.mark.essential
-@pytest.mark.parametrize("version", [1, 5, 6])
-def test_an_action_that_raises_is_paused_and_what_it_did_is_gone(monkeypatch, version):
-    monkeypatch.setattr(Network, "version", version)
+def test_an_action_that_raises_is_paused_and_what_it_did_is_gone(monkeypatch):
     network = Network()
     plant(monkeypatch, Transfers, "act")
     result = network.run(network.alice.envelope(TRANSFER, sell(100, 1)))
@@ -117,7 +129,7 @@ def test_repeating_the_trigger_costs_no_second_recovery(monkeypatch):
 @pytest.mark.essential
 @pytest.mark.usefixtures("fatal_price")
 @pytest.mark.parametrize("rules", RULES)
-def test_an_order_that_raises_pauses_its_market_until_the_next_version(rules):
+def test_an_order_that_raises_pauses_its_market_until_operators_resume_it(rules):
     network = Network(RULES[rules])
     [order] = [one.order for one in network.run(network.alice.envelope(sell(900, 1))).events]
     network.run(network.bob.envelope(buy(FATAL_PRICE, 1)))
@@ -125,8 +137,7 @@ def test_an_order_that_raises_pauses_its_market_until_the_next_version(rules):
     assert (network.trade(), network.trade(SECOND)) == (0, 1)
     assert of(network.run(network.alice.envelope(Cancel(0, order))), Closed)
     assert of(network.withdraw(network.bob), Withdrawn)
-    network.version = 6
-    assert [event.name for event in of(network.run(), Resumed)] == ["BASE-QUOTE"]
+    assert [event.name for event in of(network.resume(), Resumed)] == ["BASE-QUOTE"]
     assert (network.trade(), network.paused, network.recoveries) == (1, [], 1)
 
 
@@ -177,8 +188,8 @@ def test_scheduled_work_that_raises_pauses_its_feature(monkeypatch):
     assert codes(network.run(network.bob.envelope(PlaceUntil(buy(5, 1), 10**6)))) == ["E277"]
 
 
-def test_work_that_fails_after_any_trade_is_paused_and_not_one_market_after_the_other(monkeypatch):
-    network = Network()
+def test_work_that_fails_after_the_trades_of_an_auction_is_paused_and_not_its_market(monkeypatch):
+    network = Network(RULES["auctions"])
     plant(monkeypatch, Fees, "end_block", lambda fees: fees.context.engine.fills())
     assert (network.trade(), network.trade(SECOND)) == (1, 1)
     assert network.paused == ["feature fees"]
@@ -204,13 +215,18 @@ def test_money_out_of_nowhere_shows_at_the_end_and_pauses_the_action_that_made_i
 
 @pytest.mark.long
 @pytest.mark.essential
-def test_the_negative_child_of_version_5_pauses_only_orders_of_its_kind():
+def test_a_parent_order_that_raises_pauses_only_orders_of_its_kind(monkeypatch):
     network = Network()
-    result = network.run(before_the_halt(network))
+    carol = network.newcomer()
+    following = Participate(buy(110, 5, lifetime=Lifetime.IOC), 500_000, 60_000)
+    network.run(network.alice.envelope(following), network.bob.envelope(sell(101, 9)))
+    with monkeypatch.context() as patch:
+        plant(patch, parents, "ChildPlaced")
+        result = network.run(carol.envelope(buy(101, 2)))
     assert network.paused == ["action Participate"]
     assert [fill.size for fill in of(result, Filled)] == [2]
-    network.version = 6
-    network.run(network.alice.envelope(buy(110, 1, lifetime=Lifetime.IOC)))
+    network.resume()
+    assert of(network.run(carol.envelope(buy(101, 2))), ChildPlaced)
     assert (network.paused, network.recoveries) == ([], 1)
 
 
@@ -229,7 +245,7 @@ def test_after_a_few_owners_it_is_paused_for_all_and_the_vault_still_serves(
     monkeypatch, is_one_block
 ):
     network = Network()
-    traders = network.traders(3 * OWNER_PAUSES_MAX)
+    traders = network.crowd(3 * OWNER_PAUSES_MAX)
     plant(monkeypatch, WithdrawalQueue, "act")
     envelopes = [trader.envelope(Withdraw(QUOTE, 10, trader.address)) for trader in traders]
     for block in [envelopes] if is_one_block else zip(envelopes):
@@ -260,7 +276,7 @@ def test_a_deposit_that_raises_stays_in_the_inbox_and_is_credited_after_the_paus
         plant(patch, Deposits, "credit")
         network.run(report=[deposit])
     assert (network.paused, network.exchange.inbox.next_index) == (["feature inbox"], deposit.index)
-    network.version = 6
+    network.resume()
     network.run(report=[deposit])
     assert network.balance(network.bob, QUOTE) == (1_000_007, 0)
 
@@ -279,10 +295,6 @@ def test_a_pause_is_in_the_snapshot_and_a_state_without_one_has_no_such_part(mon
     network.run()
     twin, block = restored(network.exchange), next_block(network)
     assert twin.apply(block) == network.exchange.apply(block)
-
-
-class Governed(StakingWorld, Recovering):
-    version = 6
 
 
 class Complete(LoanWorld, Recovering):
@@ -317,11 +329,9 @@ def test_epochs_that_a_paused_feature_misses_excuse_no_double_signature(monkeypa
     network = Governed()
     with monkeypatch.context() as patch:
         plant(patch, kind, "end_block")
-        height = network.run().height
+        network.run()
     network.begin()
-    for operator in network.operators:
-        network.ask(operator, Resume(height))
-    assert of(network.begin(), Resumed)
+    assert of(network.resume(), Resumed)
     assert network.exchange.context.the(Convictions).record().reused == []
 
 
@@ -332,9 +342,7 @@ def test_a_verdict_waits_for_the_end_of_a_pause_of_stakes(monkeypatch):
         plant(patch, Staking, "begin_epoch")
         paused = network.begin(slashes={guilty: 500_000}, jailed=(guilty,))
     assert (network.paused, of(paused, Slashed)) == (["feature stakes"], [])
-    for operator in network.operators:
-        network.ask(operator, Resume(paused.height))
-    assert [event.operator for event in of(network.begin(), Slashed)] == [guilty]
+    assert [event.operator for event in of(network.resume(), Slashed)] == [guilty]
     assert network.registration(network.operators[0]).jailed
     assert not of(network.begin(), Slashed)
 
@@ -345,7 +353,7 @@ def test_withdrawals_reach_the_vault_while_the_inbox_is_paused(monkeypatch):
     network.run(report=[network.chain.add(network.bob.address, QUOTE, 7)])
     for number in range(1, 2 * UNSETTLED_ITEMS_MAX):
         seen = Observation(7, bytes(32), 0, bytes(32), [], network.exchange.rollups.number)
-        withdrawal = network.bob.envelope(Withdraw(QUOTE, 1, network.bob.address))
+        withdrawal = network.bob.envelope(Withdraw(QUOTE, 1_000, network.bob.address))
         block = replace(next_block(network), time_ms=number * 10**7, transactions=(withdrawal,))
         result = network.carry_out(replace(block, observations=tuple(enumerate([seen] * 3))))
         assert len(result.rollup.withdrawals) == 1
@@ -363,7 +371,7 @@ SCHEDULED_WORK = [
 @pytest.mark.parametrize(("kind", "hook"), [*SCHEDULED_WORK, (Triggers, "look")])
 @pytest.mark.long
 def test_any_scheduled_work_can_fail_and_money_still_comes_out(monkeypatch, kind, hook):
-    network = Complete(version=NEWEST, vault_version=3)
+    network = Complete()
     plant(monkeypatch, kind, hook)
     network.begin_epoch(0, 1, 2, 3)
     network.tick()
@@ -378,7 +386,7 @@ def test_any_scheduled_work_can_fail_and_money_still_comes_out(monkeypatch, kind
 
 def next_block(network):
     exchange = network.exchange
-    return BlockInput(exchange.height + 1, exchange.time_ms, (), version=network.version)
+    return BlockInput(exchange.height + 1, exchange.time_ms, ())
 
 
 def test_a_block_that_executes_in_its_trial_gets_no_pause():

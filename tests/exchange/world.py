@@ -31,6 +31,7 @@ FEES = b"\xfe" * 20
 BASE, QUOTE = 0, 1
 ALL = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW
 FAR_MS = 10**12
+FREE_PAYOUTS = [Token("BASE", 6, 0, 0), Token("QUOTE", 6, 0, 0)]  # of which no amount is dust
 SNAPSHOT_BLOCKS = 8  # before each so many-th one, a snapshot is restored and has to do the same
 
 
@@ -173,10 +174,14 @@ class World:
         self.alice, self.bob = Trader(1), Trader(2)
         self.blocks: list[BlockInput] = []
         if funded:
-            for trader in (self.alice, self.bob):
-                self.chain.add(trader.address, BASE, 1_000_000)
-                self.chain.add(trader.address, QUOTE, 1_000_000)
-            self.run(self.alice.authorize(), self.bob.authorize(), report=self.chain.entries)
+            self.endow(self.alice, self.bob)
+
+    def endow(self, *traders: Trader) -> None:
+        """Give each of them 1,000,000 units of both tokens, and a trading key."""
+        for trader in traders:
+            self.chain.add(trader.address, BASE, 1_000_000)
+            self.chain.add(trader.address, QUOTE, 1_000_000)
+        self.run(*(trader.authorize() for trader in traders), report=self.chain.entries)
 
     def newcomer(self) -> Trader:
         """Somebody else who has money and trades."""

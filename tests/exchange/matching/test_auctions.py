@@ -148,7 +148,7 @@ def test_orders_meet_in_the_first_block_that_reaches_a_multiple_of_the_interval(
     assert fills(world.run(*met, time_ms=99).events) == []
     assert fills(world.run(time_ms=100).events) == [(102, 3)]
     assert world.balance(world.bob, QUOTE) == (1_000_000 - 3 * 102 * 2, 0)
-    assert world.balance(world.bob, BASE) == (1_000_000 + 30 - 1, 0)
+    assert world.balance(world.bob, BASE) == (1_000_000 + 30, 0)  # the fee is less than a unit
 
 
 def test_one_auction_is_held_however_many_were_due_and_counts_its_own_block(world):

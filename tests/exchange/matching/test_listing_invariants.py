@@ -18,8 +18,6 @@ FIRST = MARKETS[:2]  # they trade two of three tokens for each other
 class Listing(Everything):
     """Everything, and people who open markets, close them, and trade there."""
 
-    version = 2
-
     def make_exchange(self, **changes):
         genesis = make_genesis(tokens=TOKENS, markets=FIRST, storage=STORAGE, **changes)
         return Exchange(genesis, NETWORK, VALIDATORS)

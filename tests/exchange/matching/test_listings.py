@@ -4,8 +4,6 @@ import pytest
 from msgspec import structs
 
 from outcry.exchange import BlockInput, EntryKind
-from outcry.exchange.admission import by_rules_of
-from outcry.exchange.envelope import Refused
 from outcry.exchange.types import actions
 from outcry.exchange.types.events import Closed, Filled
 from outcry.exchange.types.genesis import MarketRules, Token
@@ -18,17 +16,7 @@ from outcry.features.listings.types import (
     OpenMarket,
 )
 from tests.exchange.staking.staking_world import FUNDS, STAKE_MIN, StakingWorld
-from tests.exchange.world import (
-    ALL,
-    BASE,
-    QUOTE,
-    Trader,
-    codes,
-    make_genesis,
-    place,
-    restored,
-    sell,
-)
+from tests.exchange.world import ALL, BASE, QUOTE, codes, make_genesis, place, restored, sell
 
 THIRD = 2
 TOKENS = [Token("BASE", 6), Token("QUOTE", 6), Token("THIRD", 3)]
@@ -39,8 +27,6 @@ IDLE_EPOCHS = 2
 
 class Listed(StakingWorld):
     """Three tokens, and markets between two of them."""
-
-    version = 2
 
     def make_exchange(self, **changes):
         self.tokens = TOKENS
@@ -223,7 +209,7 @@ def test_nodes_that_began_with_a_snapshot_end_orders_in_the_same_sequence(world,
     idle(world)
     world.ask(bob, CloseMarket(NEW))
     twin = restored(world.exchange)
-    block = BlockInput(twin.height + 1, twin.time_ms, (), version=2)
+    block = BlockInput(twin.height + 1, twin.time_ms, ())
     assert twin.apply(block).root == world.exchange.apply(block).root
 
 
@@ -239,25 +225,11 @@ def test_a_snapshot_knows_them(world, alice, bob):
     world.run()
 
 
-def test_the_first_version_takes_all_of_it_for_malformed():
-    for asked in (
-        LISTED,
-        CloseMarket(0),
-        order(actions.Side.BUY, 1, 1),
-        actions.CancelAll(64),
-    ):
-        item = Trader(1).envelope(asked)
-        verdict = by_rules_of(1, item)
-        assert verdict == (item if item.version == 1 else Refused(item.id, "E101"))
-    assert Trader(1).envelope(actions.CancelAll(64)).version == 2
-
-
 def test_it_trades_by_the_rules_of_a_market_without_regular_auctions():
     halting = MarketRules(band_ppm=50_000, halt_ms=5_000, cancels_first=True)
     markets = [structs.replace(item, rules=halting) for item in make_genesis().markets]
     markets[0] = structs.replace(markets[0], rules=MarketRules(auction_ms=1_000))
     world = Listed.__new__(Listed)
-    world.version = 2
     original = Listed.make_exchange
     world.make_exchange = lambda **changes: original(world, markets=markets, **changes)
     world.__init__()

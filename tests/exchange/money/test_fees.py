@@ -47,12 +47,11 @@ def test_a_new_tier_counts_from_the_next_block_on():
     assert fee(world.trade(world.alice, world.bob, 50, 1_000)) == (80, 18)
 
 
-def test_one_unit_less_is_no_tier():
+@pytest.mark.parametrize(("price", "tier"), [(49_999, 0), (50_000, 1)])
+def test_one_tick_less_is_no_tier(price, tier):
     world = FeeWorld()
-    world.trade(world.alice, world.bob, 49_999, 1)
-    assert world.tier(world.alice) == 0
-    world.trade(world.alice, world.bob, 1, 1)
-    assert world.tier(world.alice) == 1
+    world.trade(world.alice, world.bob, price, 1)
+    assert world.tier(world.alice) == tier
 
 
 def test_volume_counts_for_thirty_days_of_block_time():
@@ -100,9 +99,9 @@ def test_a_market_without_the_volume_token_counts_nothing_and_either_side_does()
     account = world.exchange.accounts.known(world.alice.address)
     assert volumes.of(account) == 10_000
     world.run(
-        world.alice.envelope(sell(3, 7, market=1)), world.bob.envelope(buy(3, 7, market=1))
-    )  # 42 base units
-    assert volumes.of(account) == 10_042
+        world.alice.envelope(sell(3, 7_000, market=1)), world.bob.envelope(buy(3, 7_000, market=1))
+    )  # 42,000 base units
+    assert volumes.of(account) == 52_000
 
 
 def test_a_day_that_is_over_is_worked_off_a_few_accounts_at_a_time(monkeypatch):
@@ -153,7 +152,7 @@ def test_parts_of_units_are_paid_when_they_have_become_whole():
     world.run(world.alice.envelope(Refer(world.carol.address)))
     told = []
     for _ in range(20):  # each trade costs Alice one unit, of which Carol earns a tenth
-        told += shared(world.trade(world.alice, world.bob, 1, 1))
+        told += shared(world.trade(world.alice, world.bob, 500, 1))
     carol, alice = world.carol.address, world.alice.address
     assert told == [
         (carol, QUOTE, 1, "referral"),

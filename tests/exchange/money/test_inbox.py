@@ -170,9 +170,10 @@ def test_accounts_get_dense_indexes_in_the_order_of_their_first_deposit():
     chain = InboxChain()
     for owner in (b"\x05" * 20, FEES, b"\x04" * 20, b"\x05" * 20):
         chain.add(owner, BASE, 1)
+    first = len(world.exchange.accounts)  # behind the exchange's own accounts
     world.run(report=chain.entries)
     indexes = [world.exchange.account(a).index for a in (FEES, b"\x05" * 20, b"\x04" * 20)]
-    assert indexes == [0, 2, 3]  # the fee collector is there before anybody else
+    assert indexes == [0, first, first + 1]
 
 
 @given(st.lists(st.tuples(st.integers(0, 3), st.integers(0, 6), st.integers(0, 6)), max_size=30))

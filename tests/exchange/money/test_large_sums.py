@@ -1,8 +1,5 @@
 """Wash trades take sums beyond 64 bits; snapshots are written and read all the same."""
 
-import pytest
-
-from outcry.exchange.protocol import NEWEST
 from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import Lifetime, Participate
 from outcry.exchange.types.genesis import FeeRules, FeeTier, Market
@@ -12,10 +9,9 @@ PRICE = LOTS = 2**31
 FREE = Market("BASE-QUOTE", BASE, QUOTE, 1, 1, 0, 0)
 
 
-@pytest.mark.parametrize("version", [1, NEWEST])
-def test_a_volume_beyond_64_bits_is_in_the_snapshot(version):
+def test_a_volume_beyond_64_bits_is_in_the_snapshot():
     world = World(markets=[FREE], fees=FeeRules(QUOTE, [FeeTier(1, 0, 0)]))
-    world.version, one, two = version, world.alice, world.bob
+    one, two = world.alice, world.bob
     money = world.chain.add(one.address, BASE, LOTS), world.chain.add(two.address, QUOTE, 2**62)
     waiting = Participate(buy(1, 1, lifetime=Lifetime.IOC), 1, 60_000)
     world.run(one.envelope(waiting), report=money)

@@ -23,8 +23,6 @@ PRICE = 50  # of a full block with few accounts: as many void bonds
 class Large(StakingWorld):
     """`ann` and `ben` have `FUNDS` of each token in the last rollup block, which was full."""
 
-    version = 8
-
     def __init__(self):
         super().__init__()
         self.ann, self.ben = self.outsiders[:2]
@@ -213,16 +211,6 @@ def test_depositing_and_withdrawing_in_turns_adds_nothing_to_an_allowance(world)
         world.do(ann, withdrawal(ann, 900))
         world.wait()
     assert allowance.funds == before
-
-
-def test_the_first_block_after_the_upgrade_is_full(monkeypatch):
-    monkeypatch.setattr(light_rollups, "ALWAYS_FULL_ACCOUNTS_MAX", 0)
-    monkeypatch.setattr(Large, "version", 7)
-    world = Large()
-    world.enter(world.ann.address, QUOTE, 9)
-    world.version = 8
-    world.begin()
-    assert world.in_vault(world.ann.address)[QUOTE] == FUNDS + 9
 
 
 def test_while_the_vault_is_behind_only_epochs_add_blocks_and_those_are_full(world):

@@ -1,61 +1,33 @@
-"""From version 6 on, no caller gets a size or an amount below its minimum past the core."""
+"""No caller gets a size or an amount below its minimum past the core."""
 
 import pytest
 
-from outcry.exchange import BlockInput
 from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import Replace, SelfTrade
 from outcry.exchange.types.events import Forfeited, Placed
 from outcry.exchange.types.faults import InvalidOrder, StateCorrupt
 from tests.exchange.negative_child import before_the_halt, before_the_theft
-from tests.exchange.world import QUOTE, World, buy, codes, restored
+from tests.exchange.world import QUOTE, World, buy, codes
 
 SOURCE = bytes(32)
-STOLEN_ROOT = "e797df8b099ba87e484d8a8e5c8934cf34ef0f492cf1906ef80bdb6fad84ba7b"
-
-
-class Fixed(World):
-    version = 6
-
-
-def apply_unaudited(world, envelope):
-    exchange = world.exchange
-    block = BlockInput(exchange.height + 1, exchange.time_ms, (envelope,), version=world.version)
-    return exchange.apply(block)
 
 
 def test_a_stop_between_two_children_makes_none_negative():
-    world = Fixed()
+    world = World()
     result = world.run(before_the_halt(world))
     assert codes(result) == []
     assert [event.size for event in result.events if type(event) is Placed] == [2, 1, 200, 1]
 
 
 def test_a_trader_who_only_offers_is_never_made_to_buy():
-    world, envelope = before_the_theft(6)
+    world, envelope = before_the_theft()
     world.run(envelope)
     assert world.balance(world.bob, QUOTE) == (1_000_000 + 4_000 - 4, 0)  # he has sold his lot
 
 
-def test_a_theft_under_version_5_replays_with_the_root_of_its_release():
-    world, envelope = before_the_theft(5)
-    assert apply_unaudited(world, envelope).root.hex() == STOLEN_ROOT
-    assert world.balance(world.bob, QUOTE) == (44_956, 0)
-
-
-def test_the_state_after_a_theft_is_kept_and_goes_on_under_version_6():
-    world, envelope = before_the_theft(5)
-    apply_unaudited(world, envelope)
-    twin = restored(world.exchange)
-    assert take(twin) == take(world.exchange)
-    trade = world.bob.envelope(buy(2_000, 1), buy(150, 3))
-    block = BlockInput(twin.height + 1, twin.time_ms + 60_000, (trade,), version=6)
-    assert twin.apply(block) == world.exchange.apply(block)
-
-
 @pytest.mark.parametrize("order", [buy(100, 0), buy(100, -5), buy(-100, 5)])
 def test_the_engine_refuses_an_order_that_no_envelope_could_carry(order):
-    exchange = (world := Fixed()).exchange
+    exchange = (world := World()).exchange
     before = take(exchange)
     with pytest.raises(InvalidOrder):
         exchange.engine.place(exchange.accounts.known(world.alice.address), order, SOURCE)
@@ -63,7 +35,7 @@ def test_the_engine_refuses_an_order_that_no_envelope_could_carry(order):
 
 
 def test_an_order_is_replaced_out_of_its_own_reservation():
-    world = Fixed()
+    world = World()
     world.run(world.alice.envelope(buy(100, 4_000, client_id="all")))
     moved = Replace(0, "all", 101, 4_000, False, SelfTrade.CANCEL_RESTING)
     assert codes(world.run(world.alice.envelope(moved))) == []
@@ -85,7 +57,7 @@ MOVES = {
 
 @pytest.mark.parametrize("move", MOVES)
 def test_the_money_functions_move_nothing_negative(move):
-    exchange = (world := Fixed()).exchange
+    exchange = (world := World()).exchange
     world.run(world.alice.envelope(buy(100, 1)))
     before = take(exchange)
     accounts = [exchange.accounts.known(one.address) for one in (world.alice, world.bob)]

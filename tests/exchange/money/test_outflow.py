@@ -25,10 +25,10 @@ SMALL = LIMIT // 1_000
 class LimitWorld(World):
     """Alice and Bob have each had `units` of both tokens for two days, and it is midnight."""
 
-    def __init__(self, units=5 * LIMIT, version=8, **changes):
+    def __init__(self, units=5 * LIMIT, **changes):
         tokens = [Token("BASE", 6, 1, 0), Token("QUOTE", 6, 1, 0)]
         super().__init__(funded=False, tokens=tokens, rollup_interval_ms=0, **changes)
-        self.version, self.paid = version, Counter()
+        self.paid = Counter()
         for trader in self.alice, self.bob:
             entries = [self.chain.add(trader.address, token, units) for token in (BASE, QUOTE)]
             self.run(trader.authorize(), report=entries)
@@ -82,13 +82,6 @@ def test_the_floor_may_leave_on_any_day(chain, floor):
     world = LimitWorld(floor, chain_id=chain)
     assert world.withdraw(world.alice, floor)
     assert not world.withdraw(world.bob, floor)
-
-
-def test_the_limit_begins_with_the_upgrade_to_version_8():
-    world = LimitWorld(version=7)
-    assert world.withdraw(world.alice, 5 * LIMIT)
-    world.version = 8
-    assert not world.withdraw(world.bob, LIMIT // 2 + 1)
 
 
 def test_a_small_amount_passes_for_each_owner_and_day(world):

@@ -17,7 +17,6 @@ from outcry.exchange.types.actions import (
 )
 from outcry.exchange.types.events import Authorized, Deposited
 from outcry.exchange.types.genesis import Market, MarketRules
-from outcry.features.listings.types import CloseMarket
 from outcry.features.staking.types.actions import Join, Leave
 from outcry.features.staking.types.events import LeaveAnnounced
 from outcry.primitives import codec
@@ -221,7 +220,7 @@ def test_an_order_can_come_through_the_vault(world):
     assert [type(event).__name__ for event in result.events] == ["Placed", "Filled", "Closed"]
     assert result.events[0].source == world.chain.entries[-1].accumulator
     assert result.told == (world.chain.entries[-1].accumulator,)
-    assert world.balance(world.bob, BASE) == (1_000_029, 0)  # a unit is the fee
+    assert world.balance(world.bob, BASE) == (1_000_030, 0)  # the fee is less than a unit
 
 
 def test_what_comes_through_the_vault_is_before_all_transactions_of_its_block(world):
@@ -270,12 +269,3 @@ def test_what_is_said_through_the_vault_is_done_in_its_order(world):
 def test_nobody_withdraws_to_the_vault():
     world = StakingWorld()
     assert codes(world.ask(world.outsiders[0], Withdraw(BASE, 1, VAULT))) == ["E252"]
-
-
-def test_what_a_later_version_adds_is_malformed_whatever_else_is_asked():
-    """The first release says so before it looks at the proofs of a registration."""
-    world = StakingWorld()
-    trader = world.outsiders[0]
-    asked = world.chain.act(trader.address, Join(make_keys(9, world.alice), 1_000), CloseMarket(0))
-    (refused,) = world.run(report=[asked]).events
-    assert refused.code == "E101"

@@ -3,10 +3,9 @@
 import pytest
 
 from outcry.exchange import EntryKind
-from outcry.exchange.money import rollups
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.exchange.money.system_accounts import fee_collector_address
-from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX
+from outcry.exchange.money.withdrawals import DUST_TOKEN_PARTS, ROLLUP_WITHDRAWALS_MAX
 from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import Transfer, Withdraw
 from outcry.exchange.types.faults import StateCorrupt
@@ -14,9 +13,21 @@ from outcry.exchange.types.genesis import Token
 from outcry.primitives.evm import keccak_tree
 from outcry.primitives.evm.balances import balance_leaf
 from tests.exchange.staking.staking_world import FUNDS, StakingWorld
-from tests.exchange.world import ALL, BASE, FEES, NETWORK, QUOTE, Trader, World, buy, restored
+from tests.exchange.world import (
+    ALL,
+    BASE,
+    FEES,
+    FREE_PAYOUTS,
+    NETWORK,
+    QUOTE,
+    Trader,
+    World,
+    buy,
+    restored,
+)
 
 TO = b"\x77" * 20
+ABOVE_DUST = 10**6 // DUST_TOKEN_PARTS + 1
 
 
 def leaf_of(world, address):
@@ -24,8 +35,9 @@ def leaf_of(world, address):
 
 
 def cut(world):
-    """A rollup block, because a withdrawal waits; how many units of the quote token it left."""
-    world.run(world.alice.envelope(Withdraw(QUOTE, 1, TO)), time_ms=world.exchange.time_ms + 1_000)
+    """Cause a rollup block by a withdrawal, and return it."""
+    withdrawal = world.alice.envelope(Withdraw(QUOTE, ABOVE_DUST, TO))
+    return world.run(withdrawal, time_ms=world.exchange.time_ms + 1_000).rollup
 
 
 def test_the_first_block_of_an_epoch_cuts_one():
@@ -42,19 +54,6 @@ def test_a_long_silence_ends_with_one():
     assert world.run(time_ms=SILENCE_MS_MAX).rollup.withdrawals == []
     assert world.run(time_ms=2 * SILENCE_MS_MAX - 1).rollup is None
     assert world.run(time_ms=2 * SILENCE_MS_MAX).rollup.number == 2
-
-
-def test_many_changed_accounts_wait_no_longer_than_withdrawals(monkeypatch):
-    monkeypatch.setattr(rollups, "CHANGED_ITEMS_MAX", 6)
-    world = World()  # four accounts have changed by now
-    for number in range(10, 12):
-        assert world.run(report=[world.chain.add(bytes([number]) * 20, BASE, 5)]).rollup is None
-    paid = world.chain.add(b"z" * 20, BASE, 5)
-    assert world.run(report=[paid], time_ms=5_000).rollup.number == 1
-    assert len(world.balances) == 7
-    new = [world.chain.add(bytes([number]) * 20, BASE, 5) for number in range(20, 30)]
-    assert world.run(report=new, time_ms=5_999).rollup is None
-    assert world.run(time_ms=6_000).rollup.number == 2
 
 
 def test_a_leaf_counts_all_that_an_account_has():
@@ -74,7 +73,7 @@ def test_the_money_of_subaccounts_is_their_owners():
     world.run(world.alice.authorize(ALL), world.alice.envelope(Transfer(QUOTE, 500, 2)))
     cut(world)
     assert leaf_of(world, world.alice.at(2)) == (world.alice.address, (0, 500))
-    assert world.balances.of_owner(world.alice.address) == [2, 4]
+    assert world.balances.of_owner(world.alice.address) == [3, 5]
 
 
 def test_the_owner_of_a_subaccount_that_was_paid_into_before_becomes_known():
@@ -98,7 +97,7 @@ def test_what_belongs_to_nobody_is_the_companys():
 
 def test_withdrawals_that_wait_for_a_later_rollup_block_are_still_in_the_leaf():
     traders = [Trader(number) for number in range(10, 16)]
-    world = World(funded=False)
+    world = World(funded=False, tokens=FREE_PAYOUTS)
     for trader in traders:
         world.chain.add(trader.address, BASE, 100)
     world.run(*(trader.authorize() for trader in traders), report=world.chain.entries)
@@ -115,10 +114,9 @@ def test_withdrawals_that_wait_for_a_later_rollup_block_are_still_in_the_leaf():
 
 def test_the_leaf_is_proved_against_the_rollup_blocks_root():
     world = World()
-    result = world.run(world.alice.envelope(Withdraw(QUOTE, 1, TO)), time_ms=1_000)
-    leaf = balance_leaf(2, world.alice.address, (1_000_000, 999_999))
-    proof = world.balances.proof(2)
-    assert keccak_tree.verify(result.rollup.balance_root, leaf, 2, proof)
+    root, index = cut(world).balance_root, world.exchange.account(world.alice.address).index
+    leaf = balance_leaf(index, world.alice.address, (1_000_000, 1_000_000 - ABOVE_DUST))
+    assert keccak_tree.verify(root, leaf, index, world.balances.proof(index))
 
 
 def test_the_state_root_binds_the_balances():
@@ -151,25 +149,19 @@ def test_the_audit_finds_what_no_rollup_block_would_tell():
 
 
 @pytest.mark.parametrize(
-    ("version", "payout_fee", "units", "rollup_blocks"),
-    [(7, None, 1, 3), (8, None, 500, 0), (8, None, 501, 3), (8, 0, 1, 3)],
+    ("payout_fee", "units", "rollup_blocks"), [(None, 500, 0), (None, 501, 3), (0, 1, 3)]
 )
-def test_dust_of_a_token_without_a_payout_fee_causes_none_from_version_8_on(
-    version, payout_fee, units, rollup_blocks
-):
+def test_dust_of_a_token_without_a_payout_fee_causes_none(payout_fee, units, rollup_blocks):
     world = World(tokens=[Token("BASE", 6), Token("QUOTE", 6, 10, payout_fee)])
-    world.version = version
     for time_ms in 2_000, 4_000, 6_000:
         world.run(world.alice.envelope(Withdraw(QUOTE, units, TO)), time_ms=time_ms)
     assert world.exchange.rollups.number == rollup_blocks
 
 
-def test_dust_from_before_version_8_leaves_with_the_next_one():
+def test_dust_leaves_with_the_next_one():
     world = World()
-    world.version = 7
     cut(world)
     world.run(world.alice.envelope(Withdraw(QUOTE, 2, TO)))
-    world.version = 8
     assert world.run(time_ms=5_000).rollup is None
     assert restored(world.exchange).withdrawals.urgent == 0
     request = world.chain.add(world.bob.address, QUOTE, 1, EntryKind.WITHDRAW)

@@ -1,4 +1,4 @@
-"""From version 2 of the protocol on a fee never exceeds its rate, however coarse a token is."""
+"""A fee never exceeds its rate, however coarse a token is."""
 
 from collections import Counter
 
@@ -22,14 +22,8 @@ sizes = st.lists(st.integers(1, 700), min_size=1, max_size=6)
 class Rounded(World):
     """Alice sells tickets, and Bob buys them."""
 
-    version = 2
-
     def __init__(self, market=FOR_TICKETS):
         super().__init__(tokens=TICKETS, markets=[market])
-
-
-class Before(Rounded):
-    version = 1
 
 
 def fills(*results):
@@ -40,15 +34,6 @@ def test_one_ticket_is_a_ticket():
     world = Rounded()
     world.run(world.alice.envelope(sell(1, 1)), world.bob.envelope(buy(1, 1)))
     assert world.balance(world.bob, BASE) == (1_000_001, 0)
-
-
-def test_what_was_open_already_is_rounded_down_too():
-    world = Before()
-    offer = Offer(buy(1, 1), world.alice.address, 0)
-    world.run(world.bob.envelope(buy(1, 1), offer))
-    world.version = 2
-    world.run(world.alice.envelope(Accept(0, 2, 1)), world.alice.envelope(sell(1, 1)))
-    assert world.balance(world.bob, BASE) == (1_000_002, 0)
 
 
 @given(st.integers(1, 100_000), st.integers(1, 100_000), sizes, sizes, st.booleans())

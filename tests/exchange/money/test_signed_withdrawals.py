@@ -3,28 +3,31 @@
 import pytest
 from msgspec.structs import replace
 
-from outcry.exchange import EntryKind, Refused, admit, claimed, judge
-from outcry.exchange.envelope import envelope_id, sign_withdrawal
+from outcry.exchange import EntryKind, judge
+from outcry.exchange.envelope import sign_withdrawal
 from outcry.exchange.money.sequences import counter_max
-from outcry.exchange.money.signed_withdrawals import NONCES_PER_OWNER_ITEMS_MAX
-from outcry.exchange.snapshots import take
+from outcry.exchange.money.signed_withdrawals import NONCES_PER_OWNER_ITEMS_MAX, SignedWithdrawals
 from outcry.exchange.types.actions import Transfer, Withdraw
 from outcry.exchange.types.block import Withdrawal
-from outcry.exchange.types.faults import MalformedEnvelope
 from outcry.exchange.types.genesis import Market, MarketRules
 from outcry.primitives import codec
 from outcry.primitives.evm.eip712 import Domain
-from tests.exchange.world import DOMAIN, NETWORK, QUOTE, Trader, World, codes, restored
+from tests.exchange.world import (
+    DOMAIN,
+    FREE_PAYOUTS,
+    NETWORK,
+    QUOTE,
+    Trader,
+    World,
+    codes,
+    restored,
+)
 
 RECEIVER = b"\x77" * 20
 TERMS = {"token": "QUOTE", "amount": "0.25", "receiver": RECEIVER, "fee": "0.000003"}
 TERMS |= {"nonce": 7, "expires_ms": 10**6, "last_valid": 1_000}
 FUNDS, UNITS = 1_000_000, 250_000
 CANCELS_FIRST = [Market("BASE-QUOTE", 0, 1, 10, 2, 0, 0, MarketRules(cancels_first=True))]
-
-
-class Sixth(World):
-    version = 6
 
 
 def wire(trader, domain=DOMAIN, **changes):
@@ -46,7 +49,7 @@ def free(world):
 
 @pytest.mark.parametrize("changes", [{}, {"markets": CANCELS_FIRST}])
 def test_it_pays_what_it_names_without_any_trading_key(changes):
-    world, carol = Sixth(**changes), Trader(3)
+    world, carol = World(**changes), Trader(3)
     world.chain.add(carol.address, QUOTE, FUNDS)
     result = world.run(signed(carol), report=world.chain.entries, time_ms=5_000)
     assert list(result.rollup.withdrawals) == [Withdrawal(RECEIVER, QUOTE, UNITS, 3)]
@@ -69,12 +72,12 @@ def test_it_pays_what_it_names_without_any_trading_key(changes):
     ids=lambda changes: next(iter(changes)),
 )
 def test_the_signature_covers_each_field(changes):
-    world = Sixth()
+    world = World()
     assert codes(world.run(judge(altered(world.alice, **changes), DOMAIN))) == ["E107"]
 
 
 def test_it_is_valid_in_one_network_on_one_chain():
-    world = Sixth()
+    world = World()
     foreign = wire(world.alice, Domain(DOMAIN.chain_id, b"o" * 32))
     relabelled = foreign.replace(b"o" * 32, NETWORK)
     wires = [foreign, relabelled, wire(world.alice, Domain(1, NETWORK))]
@@ -82,7 +85,7 @@ def test_it_is_valid_in_one_network_on_one_chain():
 
 
 def test_a_nonce_is_executed_once_also_after_a_snapshot_and_its_expiry():
-    world = Sixth()
+    world = World()
     first = signed(world.alice)
     assert codes(world.run(first, first)) == ["E114"]
     world.exchange = restored(world.exchange)
@@ -92,7 +95,7 @@ def test_a_nonce_is_executed_once_also_after_a_snapshot_and_its_expiry():
 
 
 def test_one_that_lacked_the_money_cannot_be_sent_again_when_there_is_more():
-    world = Sixth()
+    world = World()
     large = signed(world.alice, amount="1.5")
     assert codes(world.run(large)) == ["E105"]
     world.chain.add(world.alice.address, QUOTE, FUNDS)
@@ -100,16 +103,16 @@ def test_one_that_lacked_the_money_cannot_be_sent_again_when_there_is_more():
 
 
 def test_nonces_come_in_any_order_and_those_that_are_forgotten_stay_refused():
-    world = Sixth()
+    world = World(tokens=FREE_PAYOUTS)
     small = {"amount": "0.000001", "fee": "0"}
     nonces = range(2 * NONCES_PER_OWNER_ITEMS_MAX, 0, -2)
     assert codes(world.run(*(signed(world.alice, nonce=one, **small) for one in nonces))) == []
     world.run(time_ms=5_000)
-    size = len(take(world.exchange))
     assert codes(world.run(signed(world.alice, nonce=3, **small))) == []
     late = [signed(world.alice, nonce=one, **small) for one in (1, 2, 3, 4)]
     assert codes(world.run(*late, time_ms=10_000)) == ["E114"] * 4
-    assert len(take(world.exchange)) == size
+    kept = world.exchange.context.the(SignedWithdrawals).record().nonces
+    assert kept == [(world.alice.address, sorted({*nonces, 3} - {2}))]
 
 
 @pytest.mark.parametrize(
@@ -130,13 +133,13 @@ def test_nonces_come_in_any_order_and_those_that_are_forgotten_stay_refused():
     ],
 )
 def test_wrong_terms_take_nothing(changes, code):
-    world = Sixth()
+    world = World()
     assert codes(world.run(signed(world.alice, **changes), time_ms=5_000)) == [code]
     assert free(world) == FUNDS
 
 
 def test_it_leaves_the_subaccount_that_it_names_once_that_is_open():
-    world = Sixth()
+    world = World()
     alice = world.alice
     world.chain.add(alice.at(2), QUOTE, UNITS)
     assert codes(world.run(signed(alice, subaccount=2), report=world.chain.entries)) == ["E108"]
@@ -147,28 +150,13 @@ def test_it_leaves_the_subaccount_that_it_names_once_that_is_open():
 
 
 def test_revoking_all_keys_in_its_block_does_not_stop_it():
-    world = Sixth(markets=CANCELS_FIRST)
+    world = World(markets=CANCELS_FIRST)
     world.chain.add(world.alice.address, 0, 0, EntryKind.CANCEL)
     assert codes(world.run(signed(world.alice), report=world.chain.entries)) == []
     assert free(world) == FUNDS - UNITS
 
 
-def test_a_key_from_before_version_6_still_withdraws():
+def test_a_trading_key_withdraws_too():
     world = World()
-    world.version = 6
     assert codes(world.run(world.alice.envelope(Withdraw(QUOTE, UNITS, RECEIVER)))) == []
     assert free(world) == FUNDS - UNITS
-
-
-@pytest.mark.parametrize("version", [1, 5])
-def test_before_version_6_it_is_malformed_whatever_else_is_wrong(version):
-    world, twin = World(), World()
-    world.version = twin.version = version
-    alice = world.alice
-    wires = [wire(alice), altered(alice, nonce=8), wire(alice, Domain(1, b"o" * 32))]
-    wires.append(wire(Trader(9)))
-    malformed = [Refused(envelope_id(one, NETWORK), "E101") for one in wires]
-    assert world.run(*(judge(one, DOMAIN) for one in wires)) == twin.run(*malformed)
-    for read in (admit, claimed):
-        with pytest.raises(MalformedEnvelope, match="needs version 6"):
-            world.exchange.check(read(wires[0], DOMAIN), 3)

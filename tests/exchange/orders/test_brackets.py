@@ -11,7 +11,7 @@ from tests.exchange.world import BASE, QUOTE, World, buy, codes, sell
 IOC = actions.Lifetime.IOC
 MARKETS = [
     Market("PLAIN", BASE, QUOTE, 1_000, 2, 0, 0),
-    Market("DEAR", BASE, QUOTE, 10, 2, 1_000, 2_000),
+    Market("DEAR", BASE, QUOTE, 1_000, 2, 1_000, 2_000),
     Market("CALL", BASE, QUOTE, 10, 2, 0, 0, MarketRules(auction_ms=1_000)),
 ]
 PLAIN, DEAR, CALL = range(3)

@@ -4,7 +4,6 @@ import pytest
 
 from outcry.exchange import BlockInput
 from outcry.exchange.orders.commitments import BLOCK_MS_MAX, BOND_RATIO, commitment
-from outcry.exchange.orders.pending_auction import WAITING_ITEMS_MAX, WAITING_OWNER_ITEMS_MAX
 from outcry.exchange.types.actions import (
     Action,
     Cancel,
@@ -316,16 +315,16 @@ def test_the_hash_binds_network_account_order_and_salt():
     assert len(names) == 5
 
 
-def test_an_account_can_be_kept_from_cancelling_by_nobody_but_itself(world):
+def test_an_account_can_be_kept_from_cancelling_by_nobody_but_itself(world, monkeypatch):
+    monkeypatch.setattr("outcry.exchange.orders.pending_auction.WAITING_ITEMS_MAX", 200)
+    monkeypatch.setattr("outcry.exchange.orders.pending_auction.WAITING_OWNER_ITEMS_MAX", 50)
     alice, maker = world.alice, world.bob
-    crowd = [Trader(10 + number) for number in range(WAITING_ITEMS_MAX // WAITING_OWNER_ITEMS_MAX)]
+    crowd = [Trader(10 + number) for number in range(200 // 50)]
     world.run(report=[world.chain.add(trader.address, QUOTE, 1) for trader in crowd])
     world.run(*(trader.authorize() for trader in crowd), alice.envelope(commit(alice, buy(10, 5))))
     close(world)
-    envelopes = WAITING_OWNER_ITEMS_MAX // 50
     for trader in crowd:
-        full = world.run(*(trader.envelope(*[CancelAll(0)] * 50) for _ in range(envelopes)))
-        assert codes(full) == []
+        assert codes(world.run(trader.envelope(*[CancelAll(0)] * 50))) == []
     assert codes(world.run(crowd[0].envelope(CancelAll(0), CancelAll(None)))) == ["E236", "E236"]
     late = maker.envelope(buy(1, 1), commit(maker, buy(1, 1)), CancelAll(0), CancelAll(None))
     assert codes(world.run(late)) == ["E236", "E236"]

@@ -1,8 +1,7 @@
-"""An exit that falls due in a market which was just closed is refused, under every version."""
+"""An exit that falls due in a market which was just closed is refused."""
 
 import pytest
 
-from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types import actions
 from outcry.exchange.types.events import Unplaced
 from outcry.exchange.types.genesis import Market, MarketRules
@@ -27,11 +26,10 @@ class Banded(StakingWorld):
         return super().make_exchange(markets=[BANDED], **changes)
 
 
-@pytest.mark.parametrize("version", [2, NEWEST])
 @pytest.mark.parametrize("kind", EXITS)
-def test_an_event_refuses_the_exit(kind, version):
+def test_an_event_refuses_the_exit(kind):
     world = Banded()
-    world.version, (one, two) = version, world.outsiders[:2]
+    one, two = world.outsiders[:2]
     world.run(one.authorize(ALL), two.authorize(ALL))
     world.ask(one, OpenMarket("BASE-QUOTE2", 0, 1, 1_000, 2, 1_000, 2_000))
     world.ask(one, actions.Bracket(buy(100, 10, market=LISTED, client_id="in"), [EXITS[kind]]))

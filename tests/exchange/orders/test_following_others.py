@@ -1,4 +1,4 @@
-"""From version 2 of the protocol on, an order that follows the volume does not follow its owner."""
+"""An order that follows the volume does not follow its owner."""
 
 from hypothesis import given
 from hypothesis import strategies as st
@@ -14,8 +14,7 @@ SPAN_MS = 60_000
 class Following(World):
     """Alice has an order to sell that follows half of the volume; Bob bids for everything."""
 
-    def __init__(self, version=2):
-        self.version = version
+    def __init__(self):
         super().__init__()
         self.carol = Trader(3)
         self.chain.add(self.carol.address, 0, 100_000)
@@ -45,19 +44,6 @@ def test_it_does_not_follow_its_owner_nor_his_other_accounts():
     assert world.sell(10, by=world.alice) == 0
     assert world.sell(10, by=world.alice, subaccount=1) == 0
     assert world.sell(2) == 1
-
-
-def test_it_did_under_version_1():
-    world = Following(version=1)
-    assert world.sell(10, by=world.alice) == 5
-
-
-def test_one_that_waits_already_follows_others_from_the_new_version_on():
-    world = Following(version=1)
-    assert world.sell(3, by=world.alice) == 1
-    world.version = 2
-    assert world.sell(10, by=world.alice) == 0
-    assert world.sell(1) == 1  # with the half that was left of three
 
 
 @given(st.lists(st.tuples(st.integers(0, 2), st.integers(1, 30)), max_size=12))

@@ -78,10 +78,10 @@ def test_the_party_takes_it_at_its_price_and_both_pay_their_fees(world):
 
 
 def test_it_is_taken_in_parts_whose_fees_are_those_of_the_whole(world):
-    number = offered(world, buy(100, 50))
-    parts = [Accept(PLAIN, number, size) for size in (1, 2, 47)]
+    number = offered(world, buy(20, 250))
+    parts = [Accept(PLAIN, number, size) for size in (50, 90, 110)]
     result = world.run(world.bob.envelope(*parts))
-    assert sum(event.fee for event in said(result, OfferTaken)) == 1
+    assert sum(event.fee for event in said(result, OfferTaken)) == 2  # 0.1% of 2,500 units
     assert world.balance(world.alice, QUOTE) == (ALL - 10_000, 0)
 
 

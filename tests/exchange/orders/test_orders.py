@@ -30,16 +30,16 @@ def test_a_resting_bid_reserves_its_notional_and_an_ask_its_size(world):
 
 
 def test_a_trade_happens_at_the_makers_price_and_each_side_pays_from_what_it_gets(world):
-    world.run(world.alice.envelope(sell(100, 10)))
-    result = world.run(world.bob.envelope(buy(120, 10)))
+    world.run(world.alice.envelope(sell(100, 100)))
+    result = world.run(world.bob.envelope(buy(120, 100)))
     (fill,) = [event for event in result.events if isinstance(event, Filled)]
-    assert (fill.price, fill.size, fill.side, fill.trade) == (100, 10, actions.Side.BUY, 1)
-    assert (fill.maker_fee, fill.taker_fee) == (2, 1)  # 0.1% of 2000 quote, 0.2% of 100 base
-    assert world.balance(world.bob, QUOTE) == (1_000_000 - 2_000, 0)
-    assert world.balance(world.bob, BASE) == (1_000_000 + 99, 0)
-    assert world.balance(world.alice, QUOTE) == (1_000_000 + 1_998, 0)
+    assert (fill.price, fill.size, fill.side, fill.trade) == (100, 100, actions.Side.BUY, 1)
+    assert (fill.maker_fee, fill.taker_fee) == (20, 2)  # 0.1% of 20,000 quote, 0.2% of 1,000 base
+    assert world.balance(world.bob, QUOTE) == (1_000_000 - 20_000, 0)
+    assert world.balance(world.bob, BASE) == (1_000_000 + 998, 0)
+    assert world.balance(world.alice, QUOTE) == (1_000_000 + 19_980, 0)
     fees = world.exchange.account(world.exchange.genesis.fee_account)
-    assert fees.balances == ((1, 0), (2, 0))
+    assert fees.balances == ((2, 0), (20, 0))
 
 
 def test_better_prices_come_first_and_equal_ones_in_the_order_of_arrival(world):

@@ -204,11 +204,9 @@ def test_all_is_done_as_it_would_be_done_one_by_one_or_nothing(history, asked):
         assert state(world) == state(slow)
 
 
-@pytest.mark.parametrize(("version", "is_partial"), [(7, True), (8, False)])
-def test_only_version_7_carries_out_a_group_whose_stop_names_a_parent_order(version, is_partial):
+def test_a_group_whose_stop_names_a_parent_order_is_refused_whole():
     world = World()
-    world.version = version
     world.run(world.alice.envelope(AllOrNone(buy(5, 9, lifetime=Lifetime.FOK, client_id="x"))))
     stop = Conditional(sell(1, 1), Trigger.FALLS, 2, 0, "x")
     assert codes(world.run(world.alice.envelope(Together(), sell(100, 1), stop)))
-    assert bool(world.balance(world.alice, BASE)[1]) == is_partial
+    assert world.balance(world.alice, BASE) == (1_000_000, 0)

@@ -4,7 +4,7 @@ import pytest
 from msgspec import structs
 
 from outcry.exchange import Accusation, BlockInput, Observation, SignedRollup
-from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
+from outcry.exchange.money.light_rollups import UNFINALIZED_ITEMS_MAX
 from outcry.exchange.snapshots import take
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys
 from outcry.primitives import bls, codec, sections
@@ -82,20 +82,17 @@ def test_a_wrong_accusation_costs_its_author_the_ear_for_an_epoch(world, wrong):
     assert names(report(world, accuse(1))) == ["Slashed", "LeaveAnnounced"]
 
 
-@pytest.mark.parametrize("version", [7, 8])
 @pytest.mark.parametrize("content", [b"a" * 32, b"z" * 32], ids=["first", "second"])
-def test_an_objection_costs_no_stake_from_version_8_on(world, version, content):
-    world.version = version
+def test_an_objection_costs_no_stake(world, content):
     world.begin()
-    events = names(report(world, accuse(2, sorted([content, OBJECTION]))))
-    assert ("Slashed" in events) == (version < 8)
+    assert names(report(world, accuse(2, sorted([content, OBJECTION])))) == []
     assert "Slashed" in names(report(world, accuse(3)))
 
 
 def test_numbers_that_lost_blocks_may_have_used_convict_nobody_after_a_joint_restart(world):
     world.begin()
     kept, skipped = world.exchange.rollups.number, 3
-    last = kept + UNSETTLED_ITEMS_MAX + 1 + skipped
+    last = kept + UNFINALIZED_ITEMS_MAX + 1 + skipped
     world.epoch += skipped
     world.begin()
     world.begin()

@@ -1,4 +1,4 @@
-"""From version 8 on, the sender does not choose what is paused, and operators can resolve it."""
+"""The sender does not choose what is paused, and operators can resolve it."""
 
 import pytest
 
@@ -31,28 +31,24 @@ MARKET = Suspend("market", "BASE-QUOTE", 2)
 
 
 @pytest.fixture(autouse=True)
-def _version_8_with_a_fatal_price(monkeypatch):
-    monkeypatch.setattr(Network, "version", 8)
-    monkeypatch.setattr(Governed, "version", 8)
+def _fatal_price(monkeypatch):
     plant_fatal_price(monkeypatch, FATAL_PRICE)
 
 
 @pytest.mark.exhaustive
 @pytest.mark.essential
-@pytest.mark.parametrize(("version", "paused"), [(7, "action Pay"), (8, "market BASE-QUOTE2")])
-def test_only_version_7_pauses_the_action_that_funds_a_failing_order(monkeypatch, version, paused):
-    monkeypatch.setattr(Network, "version", version)
+def test_a_payment_that_funds_a_failing_order_is_not_paused():
     network = Network()
-    [poor] = network.traders(1)
+    [poor] = network.crowd(1)
     network.run(network.alice.envelope(Pay(QUOTE, 10_000, poor.address)), poor.envelope(FATAL))
-    assert network.paused == [paused]
+    assert network.paused == ["market BASE-QUOTE2"]
 
 
 @pytest.mark.long
 @pytest.mark.essential
 def test_a_market_whose_trade_funds_a_failing_order_goes_on():
     network = Network()
-    [poor] = network.traders(1)
+    [poor] = network.crowd(1)
     network.run(network.alice.envelope(Pay(BASE, 1_000, poor.address), buy(5_000, 1)))
     network.run(poor.envelope(sell(5_000, 1), FATAL, TRANSFER))
     assert network.paused == ["market BASE-QUOTE2"]
@@ -60,7 +56,7 @@ def test_a_market_whose_trade_funds_a_failing_order_goes_on():
 
 def test_a_stop_order_that_funds_a_failing_order_is_not_paused():
     network = Network()
-    [poor] = network.traders(1)
+    [poor] = network.crowd(1)
     network.run(network.alice.envelope(Pay(BASE, 1_000, poor.address), buy(5_000, 2)))
     stop = Conditional(sell(5_000, 1), Trigger.FALLS, 5_000, 0, "")
     network.run(poor.envelope(stop), network.bob.envelope(sell(5_000, 1)), poor.envelope(FATAL))
@@ -69,7 +65,7 @@ def test_a_stop_order_that_funds_a_failing_order_is_not_paused():
 
 def test_an_action_that_funds_a_failing_child_order_goes_on():
     network = Network()
-    [poor] = network.traders(1)
+    [poor] = network.crowd(1)
     network.run(network.bob.envelope(sell(600, 9, market=SECOND)))
     parent = Twap(buy(FATAL_PRICE, 2, market=SECOND, lifetime=Lifetime.IOC), 2, 1_000)
     network.run(poor.envelope(parent), network.alice.envelope(Pay(QUOTE, 10_000, poor.address)))
@@ -86,7 +82,7 @@ def test_a_failing_group_pauses_none_of_its_actions():
 @pytest.mark.long
 def test_an_exit_is_paused_for_everybody_only_after_it_has_failed_for_several(monkeypatch):
     network = Network()
-    *first, last = network.traders(OWNER_PAUSES_MAX + 1)
+    *first, last = network.crowd(OWNER_PAUSES_MAX + 1)
     plant(monkeypatch, Transfers, "act")
     network.run(*(one.envelope(TRANSFER) for one in first))
     assert network.paused == [f"action Transfer of 0x{one.address.hex()}" for one in first]

@@ -29,8 +29,6 @@ PUBLIC_CHAIN = 1
 class Voting(StakingWorld):
     """Four operators of equal power, in a network whose genesis has these changes."""
 
-    version = 4
-
     def __init__(self, **founded):
         self.founded = founded
         super().__init__()
@@ -114,8 +112,7 @@ def test_the_state_root_binds_a_move_and_money_leaves_as_before(world):
     assert codes(world.ask(owner, Withdraw(QUOTE, 5, owner.address))) == []
 
 
-def test_the_pool_opens_with_the_keys_that_operators_vote_for(opening):
-    world = Voting(vault_version=2)
+def test_the_pool_opens_with_the_keys_that_operators_vote_for(world, opening):
     world.vote(opening, range(3))
     assert world.exchange.notes.terms is None
     assert world.vote(opening, [3]).is_resolved
@@ -123,12 +120,11 @@ def test_the_pool_opens_with_the_keys_that_operators_vote_for(opening):
     assert world.vote(opening, [0]).code == TermsRefused.code
 
 
-def test_the_first_vault_gets_no_pool(world, opening):
-    assert world.vote(opening, [0]).code == MotionRefused.code
+def test_the_first_vault_gets_no_pool(opening):
+    assert Voting(vault_version=1).vote(opening, [0]).code == MotionRefused.code
 
 
-def test_a_snapshot_keeps_votes_and_the_move(opening):
-    world = Voting(vault_version=2)
+def test_a_snapshot_keeps_votes_and_the_move(world, opening):
     world.vote(MOVE)
     world.vote(opening, [2, 0])
     again = restored(world.exchange).context.the(Resolutions)

@@ -10,7 +10,9 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.actions import Place, Withdraw
 from outcry.exchange.types.faults import InvalidGenesis, StateCorrupt
 from outcry.exchange.types.genesis import OperatorGenesis
-from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX, Registrant
+from outcry.features.staking.rules import elections
+from outcry.features.staking.rules.checks import Checks
+from outcry.features.staking.rules.registry import Registrant
 from outcry.features.staking.rules.stakes import BACKING_EPOCHS_MAX
 from outcry.features.staking.types.actions import Join, Leave, TopUp, Unjail
 from outcry.features.staking.types.events import Joined, LeaveAnnounced, StakeChanged, Unjailed
@@ -28,10 +30,19 @@ from tests.exchange.staking.staking_world import (
 )
 from tests.exchange.world import BASE, NETWORK, QUOTE, Trader, World, buy, codes, make_genesis, sell
 
+CAPACITY = 12
+
 
 @pytest.fixture
 def world() -> StakingWorld:
     return StakingWorld()
+
+
+@pytest.fixture
+def small(monkeypatch) -> StakingWorld:
+    """A world with room for `CAPACITY` validators, whose founders win all seats."""
+    monkeypatch.setattr(elections, "VALIDATORS_REGISTERED_MAX", CAPACITY)
+    return StakingWorld(seats=4)
 
 
 def join(world: StakingWorld, trader: Trader, stake: int = 5_000, seed: int = 50, **changes):
@@ -82,12 +93,6 @@ def test_deposits_are_not_bonded_for_an_operator_that_leaves():
     world.ask(trader, Leave())
     world.run(report=[world.chain.add(trader.address, BASE, 4_000)])
     assert world.stake(trader) == (4_000, 4_000, 0)
-
-
-def test_an_audit_finds_a_digest_that_is_out_of_date(world):
-    world.exchange.staking.registry.known(OPERATORS[0]).unjail = True
-    with pytest.raises(StateCorrupt, match="out of date"):
-        world.exchange.audit()
 
 
 def test_a_top_up_counts_towards_the_genesis_stake():
@@ -144,17 +149,17 @@ def test_without_staking_every_request_for_it_is_e231_and_nothing_has_changed():
 
 def test_roots_change_only_on_purpose():
     root = Exchange(make_genesis(), NETWORK).root.hex()
-    assert root == "6dd1e3cb84ab1604d4b61344f67f8d39955ab91926580d76d53d46347176a155"
+    assert root == "665fbca662d6a21006b05cc5d294c9ce82863d88562788d3e3eb616f25f6112c"
     world = World()
     world.run(world.alice.envelope(sell(2, 500)), world.bob.envelope(buy(3, 700)))
     root = world.exchange.root.hex()
-    assert root == "d82c1056848cd5e8923d4b558473b46e752240899b01a3b338b964eb8f6d2167"
+    assert root == "94438d7933e46cfc895fcc9bbca13b31adcb4cdbbc1c0bf87969e82a53908292"
 
 
 # ---- joining ----------------------------------------------------------------------------------
 
 
-def test_a_validator_joins_and_is_listed(world):
+def test_a_validator_joins_and_is_listed_after_the_next_election(world):
     trader = world.outsiders[0]
     result = join(world, trader)
     keys = make_keys(50, trader)
@@ -167,6 +172,7 @@ def test_a_validator_joins_and_is_listed(world):
     )
     assert bonded == StakeChanged(trader.address, 5_000, "bonded", "join")
     assert world.stake(trader) == (FUNDS - 5_000, 5_000, 0)
+    world.begin()
     (listed,) = [item for item in world.exchange.roster() if item.operator == trader.address]
     assert (listed.stake, listed.leaving, listed.consensus) == (5_000, False, keys.consensus)
 
@@ -174,6 +180,7 @@ def test_a_validator_joins_and_is_listed(world):
 def test_the_roster_ascends_by_operator(world):
     for number, trader in enumerate(world.outsiders):
         join(world, trader, seed=50 + number)
+    world.begin()
     found = [item.operator for item in world.exchange.roster()]
     assert len(found) == 8
     assert found == sorted(found)
@@ -231,76 +238,70 @@ def test_who_is_not_registered_is_e226(world):
 
 def crowd(world: StakingWorld, count: int, stake: int, first: int = 1_000) -> list[bytes]:
     """`count` registrations of accounts that are credited without a deposit's detour."""
-    found = []
-    for number in range(first, first + count):
-        address = number.to_bytes(20, "big")
-        deposit = world.chain.add(address, BASE, stake)
-        found.append((address, deposit))
-    for start in range(0, count, 60):
-        world.run(report=[deposit for _, deposit in found[start : start + 60]])
-    for number, (address, _) in enumerate(found, first):
+    found = [number.to_bytes(20, "big") for number in range(first, first + count)]
+    world.run(report=[world.chain.add(address, BASE, stake) for address in found])
+    for number, address in enumerate(found, first):
         account = world.exchange.accounts.known(address)
         world.exchange.staking.act(
             ActionContext(account, Join(unproved(number), stake), bytes(32), 0)
         )
     world.run()
-    return [address for address, _ in found]
+    return found
 
 
-def test_a_larger_stake_takes_the_place_of_the_youngest_smallest(world):
-    many = crowd(world, REGISTRATIONS_ITEMS_MAX - 4, STAKE_MIN)
-    trader, other = world.outsiders[:2]
-    assert codes(join(world, trader, STAKE_MIN)) == ["E225"]
-    events = join(world, trader, STAKE_MIN + 1).events
+def test_a_larger_stake_takes_the_place_of_the_youngest_smallest(small):
+    many = crowd(small, CAPACITY - 4, STAKE_MIN)
+    trader, other = small.outsiders[:2]
+    assert codes(join(small, trader, STAKE_MIN)) == ["E225"]
+    events = join(small, trader, STAKE_MIN + 1).events
     assert events[:2] == (
         LeaveAnnounced(many[-1], "displaced"),
         StakeChanged(many[-1], STAKE_MIN, "released", "displaced"),
     )
-    assert world.exchange.account(many[-1]).balances[BASE] == (STAKE_MIN, 0)
-    assert len(world.exchange.staking.registrations()) == REGISTRATIONS_ITEMS_MAX
-    world.begin()  # from now on an election has seen them all
-    join(world, other, STAKE_MIN + 2, seed=51)
-    assert world.exchange.staking.registration(many[-2]).leaving
-    assert len(world.exchange.staking.registrations()) == REGISTRATIONS_ITEMS_MAX + 1
-    world.begin()
-    assert world.exchange.staking.registration(many[-2]) is None
-    assert len(world.exchange.staking.registrations()) == REGISTRATIONS_ITEMS_MAX
-    world.ask(world.operators[0], Leave())  # leaves room although its stake stays a while
-    assert codes(join(world, world.outsiders[2], STAKE_MIN, seed=52)) == []
+    assert small.exchange.account(many[-1]).balances[BASE] == (STAKE_MIN, 0)
+    assert len(small.exchange.staking.registrations()) == CAPACITY
+    small.begin()  # from now on an election has seen them all
+    join(small, other, STAKE_MIN + 2, seed=51)
+    assert small.exchange.staking.registration(many[-2]).leaving
+    assert len(small.exchange.staking.registrations()) == CAPACITY + 1
+    small.begin()
+    assert small.exchange.staking.registration(many[-2]) is None
+    assert len(small.exchange.staking.registrations()) == CAPACITY
+    small.ask(small.operators[0], Leave())  # leaves room although its stake stays a while
+    assert codes(join(small, small.outsiders[2], STAKE_MIN, seed=52)) == []
 
 
-def test_whoever_is_in_the_set_is_never_displaced(world):
+def test_whoever_is_in_the_set_is_never_displaced(small):
     """A crowd of larger stakes used to put everybody out but the founders, in one epoch."""
-    member = world.outsiders[0]
-    join(world, member, STAKE_MIN)
-    many = crowd(world, REGISTRATIONS_ITEMS_MAX - 5, 2 * STAKE_MIN)
-    world.begin(holders=[item.address for item in (*world.operators, member)])
-    events = join(world, world.outsiders[1], 3 * STAKE_MIN, seed=51).events
+    member = small.outsiders[0]
+    join(small, member, STAKE_MIN)
+    many = crowd(small, CAPACITY - 5, 2 * STAKE_MIN)
+    small.begin(holders=[item.address for item in (*small.operators, member)])
+    events = join(small, small.outsiders[1], 3 * STAKE_MIN, seed=51).events
     assert events[0] == LeaveAnnounced(many[-1], "displaced")
-    assert not world.registration(member).leaving
+    assert not small.registration(member).leaving
 
 
-def test_a_place_is_not_free_before_the_next_epoch_so_one_stake_takes_one(world):
+def test_a_place_is_not_free_before_the_next_epoch_so_one_stake_takes_one(small):
     """A stake that came back at once could displace one registration after the other."""
-    many = crowd(world, REGISTRATIONS_ITEMS_MAX - 4, STAKE_MIN)
-    trader, other = world.outsiders[:2]
-    join(world, trader, 2 * STAKE_MIN)
-    world.ask(trader, Leave())
-    assert world.stake(trader)[1] == 2 * STAKE_MIN
-    events = join(world, other, 2 * STAKE_MIN, seed=51).events
+    many = crowd(small, CAPACITY - 4, STAKE_MIN)
+    trader, other = small.outsiders[:2]
+    join(small, trader, 2 * STAKE_MIN)
+    small.ask(trader, Leave())
+    assert small.stake(trader)[1] == 2 * STAKE_MIN
+    events = join(small, other, 2 * STAKE_MIN, seed=51).events
     assert events[0] == LeaveAnnounced(many[-2], "displaced"), "the one that leaves keeps its place"
 
 
-def test_a_genesis_stake_is_never_displaced():
-    world = StakingWorld(funded=False)
-    registry = world.exchange.staking.registry
-    for number in range(4, REGISTRATIONS_ITEMS_MAX):
-        account = world.exchange.accounts.open(number.to_bytes(20, "big"))
-        account.bonded = 3_000
+def test_a_genesis_stake_is_never_displaced(small):
+    registry = small.exchange.staking.registry
+    for number in range(4, CAPACITY):
+        account = small.exchange.accounts.open(number.to_bytes(20, "big"))
+        account.bonded = 30_000
         registry.add(
             Registrant(account, number.to_bytes(32, "big"), unproved(number).node_record())
         )
-    assert registry.displaced_by(3_001, 0, 1).operator == (255).to_bytes(20, "big")
+    assert registry.displaced_by(30_001, 0, 1).operator == (CAPACITY - 1).to_bytes(20, "big")
 
 
 # ---- leaving ----------------------------------------------------------------------------------
@@ -316,8 +317,8 @@ def test_who_was_in_a_set_gets_its_stake_after_the_unbonding_epochs(world):
     assert StakeChanged(trader.address, 10_000, "unbonding", "leave") in result.events
     assert world.stake(trader) == (FUNDS - 10_000, 0, 10_000)
     assert world.registration(trader).unbonding == ((10_000, 5),)
-    (listed,) = [item for item in world.exchange.roster() if item.operator == trader.address]
-    assert (listed.stake, listed.leaving) == (0, True), "its score is remembered until then"
+    merits = world.exchange.context.the(Checks).merits
+    assert trader.address in merits, "its score is remembered until then"
     world.begin(holders=[b"", *rest])
     assert world.stake(trader) == (FUNDS - 10_000, 0, 10_000)
     result = world.begin(holders=[b"", *rest])
@@ -431,6 +432,7 @@ def test_a_verdict_outlasts_a_release_decided_before_it(world):
 def test_joining_anew_asks_for_release(world):
     trader = world.outsiders[0]
     join(world, trader)
+    world.begin()
     (listed,) = [item for item in world.exchange.roster() if item.operator == trader.address]
     assert listed.unjail
     assert not world.registration(trader).unjail  # nothing that people need to know

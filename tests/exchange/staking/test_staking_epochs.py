@@ -1,16 +1,28 @@
 """What the beginning of an epoch does: slashes, rewards, deposit reports; and the fees between."""
 
+from fractions import Fraction
+from math import floor
+
 import msgspec
 import pytest
 
-from outcry.exchange import Admitted, BlockInput, EpochInput, Observation, VerdictInput, WeightInput
+from outcry.exchange import Admitted, BlockInput, Observation, VerdictInput, WeightInput
 from outcry.exchange.money.system_accounts import pool_address, reserve_address
 from outcry.exchange.types.actions import Withdraw
+from outcry.exchange.types.block import ScoredEpochInput, VoterInput
 from outcry.exchange.types.events import Filled, RollupCut
 from outcry.exchange.types.faults import EntryMismatch, EpochInvalid
 from outcry.features.staking.types import events
 from outcry.features.staking.types.actions import Leave
-from tests.exchange.staking.staking_world import FUNDS, STAKER, YEAR_MS, StakingWorld
+from outcry.primitives.election.scores import SCORE_ONE
+from tests.exchange.staking.staking_world import (
+    EPOCH_MS,
+    FUNDS,
+    OPERATORS,
+    STAKER,
+    YEAR_MS,
+    StakingWorld,
+)
 from tests.exchange.world import (
     BASE,
     FEES,
@@ -26,6 +38,9 @@ from tests.exchange.world import (
 
 TO = b"\x77" * 20
 RESERVE, POOL = reserve_address(NETWORK), pool_address(NETWORK)
+FLAWLESS = dict.fromkeys(OPERATORS, SCORE_ONE)
+UNEVEN = {OPERATORS[0]: SCORE_ONE, OPERATORS[1]: SCORE_ONE // 2}  # a mean quality of 3/8
+UNEVEN_PART = Fraction(3, 8) * (95 + 5 * Fraction(3, 8)) / 100  # for stake, and for voting
 
 
 @pytest.fixture
@@ -107,23 +122,21 @@ def test_a_release_is_told(world):
 
 def test_a_year_emits_two_percent_of_what_is_outside_the_reserve():
     world = StakingWorld(reserve=1_000_000)
-    trader = world.operators[0]
-    result = world.begin(weights={trader.address: 7}, after_ms=YEAR_MS)
+    result = world.begin(qualities=FLAWLESS, after_ms=YEAR_MS)
     assert closed(result).emitted == 8 * FUNDS * 20_000 // 1_000_000 == 160_000
     assert of_kind(result, events.Rewarded) == [
-        events.Rewarded(trader.address, BASE, 160_000, "emission")
+        events.Rewarded(operator, BASE, 40_000, "emission") for operator in OPERATORS
     ]
     assert free(world, RESERVE) == 840_000
-    assert world.stake(trader) == (FUNDS - 10_000 + 160_000, 10_000, 0)
+    assert world.stake(world.operators[0]) == (FUNDS - 10_000 + 40_000, 10_000, 0)
 
 
 def test_emission_is_for_the_time_since_the_last_epoch_began():
     world = StakingWorld(reserve=1_000_000)
-    weights = {world.operators[0].address: 1}
     world.run(time_ms=world.exchange.time_ms + YEAR_MS // 4)
-    first = closed(world.begin(weights=weights, after_ms=YEAR_MS // 4))
+    first = closed(world.begin(qualities=FLAWLESS, after_ms=YEAR_MS // 4))
     assert first.emitted == 8 * FUNDS // 100
-    assert closed(world.begin(weights=weights, after_ms=0)).emitted == 0
+    assert closed(world.begin(qualities=FLAWLESS, after_ms=0)).emitted == 0
 
 
 def test_the_time_before_the_first_block_emits_nothing():
@@ -131,48 +144,28 @@ def test_the_time_before_the_first_block_emits_nothing():
     world.chain.add(RESERVE, BASE, 1_000)
     world.chain.add(world.operators[0].address, BASE, 1_000_000)
     world.run(report=world.chain.entries, time_ms=50 * YEAR_MS)
-    assert closed(world.begin(weights={world.operators[0].address: 1})).emitted == 0
+    assert closed(world.begin(qualities=FLAWLESS)).emitted == 0
 
 
 def test_no_more_is_emitted_than_the_reserve_holds():
     world = StakingWorld(reserve=100)
-    trader = world.operators[0]
-    assert closed(world.begin(weights={trader.address: 1}, after_ms=YEAR_MS)).emitted == 100
-    assert closed(world.begin(weights={trader.address: 1}, after_ms=YEAR_MS)).emitted == 0
+    assert closed(world.begin(qualities=FLAWLESS, after_ms=YEAR_MS)).emitted == 100
+    assert closed(world.begin(qualities=FLAWLESS, after_ms=YEAR_MS)).emitted == 0
 
 
-def test_rewards_are_split_by_weight_and_what_is_left_stays():
+def test_rewards_follow_the_quality_and_what_is_not_earned_stays():
     world = StakingWorld(reserve=100)
-    first, second = world.operators[:2]
-    weights = {first.address: 2, second.address: 1}
-    result = world.begin(weights=weights, after_ms=YEAR_MS)
-    assert [event.units for event in of_kind(result, events.Rewarded)] == [66, 33]
-    assert closed(result).emitted == 99
-    assert free(world, RESERVE) == 1
+    result = world.begin(qualities=UNEVEN, after_ms=YEAR_MS)
+    paid = [(event.operator, event.units) for event in of_kind(result, events.Rewarded)]
+    assert paid == [(OPERATORS[0], 24), (OPERATORS[1], 12)]
+    assert closed(result).emitted == floor(100 * UNEVEN_PART) == 36
+    assert free(world, RESERVE) == 64
 
 
-def test_who_earned_nothing_is_not_told_of_a_reward():
-    world = StakingWorld(reserve=100)
-    first, second = world.operators[:2]
-    result = world.begin(weights={first.address: 1, second.address: 0}, after_ms=YEAR_MS)
-    assert [event.operator for event in of_kind(result, events.Rewarded)] == [first.address]
-
-
-def test_the_part_of_an_operator_without_an_account_stays():
-    world = StakingWorld(reserve=100)
-    trader = world.operators[0]
-    weights = {trader.address: 1, b"\x55" * 20: 3}
-    assert closed(world.begin(weights=weights, after_ms=YEAR_MS)).emitted == 25
-    assert free(world, RESERVE) == 75
-
-
-def test_without_weights_nothing_is_paid_and_the_time_is_over():
+def test_if_nobody_has_earned_nothing_is_paid_and_the_time_is_over():
     world = StakingWorld(reserve=100)
     assert closed(world.begin(after_ms=YEAR_MS)).emitted == 0
-    assert (
-        closed(world.begin(weights={world.operators[0].address: 0}, after_ms=YEAR_MS)).emitted == 0
-    )
-    assert closed(world.begin(weights={world.operators[0].address: 1}, after_ms=0)).emitted == 0
+    assert closed(world.begin(qualities=FLAWLESS, after_ms=0)).emitted == 0
 
 
 # ---- fees -------------------------------------------------------------------------------------
@@ -201,7 +194,7 @@ def fees_of(world: StakingWorld) -> list[int]:
 
 
 def test_the_pool_gets_the_floor_of_its_share_of_all_fees(world):
-    for lots in (1, 7, 33, 100, 3):
+    for lots in (170, 7, 333, 1_000, 3):
         trade(world, lots)
         fees = fees_of(world)
         assert min(fees) > 0
@@ -210,16 +203,16 @@ def test_the_pool_gets_the_floor_of_its_share_of_all_fees(world):
             assert free(world, POOL, token) + free(world, FEES, token) == fees[token]
 
 
-def test_an_epoch_pays_the_pool_out_by_weight(world):
-    trade(world, 3_333)
+def test_an_epoch_pays_the_pool_out_and_what_is_not_earned_goes_to_the_reserve():
+    world = StakingWorld(reserve=0)
+    trade(world, 33_333)
     pool = [free(world, POOL, token) for token in (BASE, QUOTE)]
-    first, second = world.operators[:2]
-    result = world.begin(weights={first.address: 3, second.address: 4})
-    paid = [pool[token] * 3 // 7 + pool[token] * 4 // 7 for token in (BASE, QUOTE)]
+    result = world.begin(qualities=UNEVEN)
+    paid = [floor(units * UNEVEN_PART) for units in pool]
     assert closed(result).fees == paid
-    assert [free(world, POOL, token) for token in (BASE, QUOTE)] == [
-        pool[token] - paid[token] for token in (BASE, QUOTE)
-    ]
+    for token, units in enumerate(pool):
+        assert free(world, RESERVE, token) == floor(units * (1 - UNEVEN_PART))
+        assert free(world, POOL, token) == units - paid[token] - free(world, RESERVE, token)
     told = [event for event in of_kind(result, events.Rewarded) if event.source == "fees"]
     assert [sum(e.units for e in told if e.token == token) for token in (BASE, QUOTE)] == paid
 
@@ -287,7 +280,7 @@ def test_reports_of_a_place_that_changed_hands_are_forgotten_and_others_stay(wor
 # ---- what cannot begin an epoch ---------------------------------------------------------------
 
 
-def given(world: StakingWorld, **changes) -> EpochInput:
+def given(world: StakingWorld, **changes) -> ScoredEpochInput:
     holders = [item.address for item in world.operators]
     fields = {
         "epoch": 2,
@@ -297,8 +290,11 @@ def given(world: StakingWorld, **changes) -> EpochInput:
         "holders": holders,
         "powers": [1] * 4,
         "binding": b"b" * 32,
+        "voters": [],
+        "jailed": [],
+        "length_ms": EPOCH_MS,
     }
-    return EpochInput(**(fields | changes))
+    return ScoredEpochInput(**(fields | changes))
 
 
 @pytest.mark.parametrize(
@@ -327,7 +323,7 @@ def test_the_beginning_of_an_epoch_that_contradicts_itself_is_e239(world, change
 
 def test_without_staking_no_epoch_can_begin():
     world = World()
-    epoch = EpochInput(2, [], [], [], [b"o" * 20], [1], b"b" * 32)
+    epoch = ScoredEpochInput(2, [], [], [], [b"o" * 20], [1], b"b" * 32, [], [], EPOCH_MS)
     with pytest.raises(EpochInvalid):
         world.exchange.apply(BlockInput(world.exchange.height + 1, 10**6, (), (), epoch))
 
@@ -340,6 +336,9 @@ def test_without_staking_no_epoch_can_begin():
         {"weights": [WeightInput(b"o" * 20, 1)]},
         {"verdicts": [VerdictInput(b"o" * 20, 5, True)]},
         {"released": [b"o" * 20]},
+        {"voters": [VoterInput(OPERATORS[0], 1, 0, 0)]},
+        {"jailed": [b"o" * 20]},
+        {"length_ms": 2 * EPOCH_MS},
         {"powers": [1, 1, 1, 2]},
     ],
 )

@@ -14,6 +14,8 @@ from outcry.exchange.types.actions import CancelAll, Withdraw
 from outcry.exchange.types.events import Deposited, Filled, Withdrawn
 from outcry.features.staking.types import events
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
+from outcry.features.staking.types.delegation import FeesForfeited
+from outcry.primitives.election.scores import SCORE_ONE
 from tests.exchange.staking.staking_world import STAKE_MIN, StakingWorld, make_keys
 from tests.exchange.world import BASE, FEES, NETWORK, QUOTE, Trader, buy, sell
 
@@ -25,10 +27,10 @@ RESERVE, POOL = reserve_address(NETWORK), pool_address(NETWORK)
 
 
 class Stakes(RuleBasedStateMachine):
-    """Eight accounts do what they like; sets, verdicts and weights are drawn freely.
+    """Eight accounts do what they like; sets, verdicts and qualities are drawn freely.
 
     The books are kept again from events alone: `staked` per operator, `lost` to slashes, `fees`
-    by token, and what epochs paid.
+    by token, and what epochs `paid` or `forfeited` of them.
     """
 
     def __init__(self) -> None:
@@ -40,6 +42,7 @@ class Stakes(RuleBasedStateMachine):
         self.fees = [0, 0]
         self.shared = [0, 0]
         self.paid = [0, 0]
+        self.forfeited = [0, 0]
         self.supply = [0, 0]
         self.due = 0  # stake tokens to be emitted since the first block, x 10**6 x a year in ms
         self.emitted = 0
@@ -49,7 +52,7 @@ class Stakes(RuleBasedStateMachine):
             self.hear(self.replay.apply(block))
 
     def hear(self, result: BlockResult) -> BlockResult:
-        told = [0, 0]
+        told, promised = [0, 0], [0, 0]
         for event in result.events:
             if isinstance(event, Deposited):
                 self.supply[event.token] += event.units
@@ -70,11 +73,14 @@ class Stakes(RuleBasedStateMachine):
                 self.fees[got[1]] += event.taker_fee
             elif isinstance(event, events.Rewarded):
                 told[event.token] += event.units
+            elif isinstance(event, FeesForfeited):
+                self.forfeited[event.token] += event.units
             elif isinstance(event, events.EpochClosed):
-                assert told == [event.fees[BASE] + event.emitted, event.fees[QUOTE]]
+                promised = [event.fees[BASE] + event.emitted, event.fees[QUOTE]]
                 self.paid = [old + new for old, new in zip(self.paid, event.fees, strict=True)]
                 self.emitted += event.emitted
                 assert self.emitted * YEAR_MS * PPM <= self.due
+        assert told == promised
         return result
 
     def ask(self, number: int, *actions: Any) -> BlockResult:
@@ -190,9 +196,7 @@ class Stakes(RuleBasedStateMachine):
         slashed=st.dictionaries(TRADERS, st.sampled_from([1, 1_000, 50_000, PPM]), max_size=3),
         jailed=st.sets(TRADERS, max_size=2),
         released=st.sets(TRADERS, max_size=2),
-        weights=st.lists(
-            st.tuples(TRADERS, st.integers(0, 10**9)), max_size=5, unique_by=lambda x: x[0]
-        ),
+        qualities=st.dictionaries(TRADERS, st.integers(0, SCORE_ONE), max_size=5),
         hours=st.sampled_from([0, 1, 24, 24 * 30, 24 * 365]),
     )
     def begin(
@@ -201,24 +205,24 @@ class Stakes(RuleBasedStateMachine):
         slashed: dict[int, int],
         jailed: set[int],
         released: set[int],
-        weights: list[tuple[int, int]],
+        qualities: dict[int, int],
         hours: int,
     ) -> None:
         world = self.world
         address = [trader.address for trader in world.traders]
-        reserve = self.free(RESERVE)
+        reserve = self.free(RESERVE) - self.forfeited[BASE]
         registered = {item.operator for item in world.exchange.staking.registrations()}
         result = self.close(
             slashes={address[number]: ppm for number, ppm in slashed.items()},
             jailed=tuple(address[number] for number in sorted(jailed)),
             released=tuple(address[number] for number in sorted(released)),
-            weights={address[number]: weight for number, weight in weights},
+            qualities={address[number]: quality for number, quality in qualities.items()},
             holders=[address[number] if number in members else b"" for number in range(8)],
             after_ms=hours * HOUR_MS,
         )
         taken = sum(event.units for event in result.events if isinstance(event, events.Slashed))
         (closed,) = [event for event in result.events if isinstance(event, events.EpochClosed)]
-        assert self.free(RESERVE) == reserve + taken - closed.emitted
+        assert self.free(RESERVE) == reserve + self.forfeited[BASE] + taken - closed.emitted
         for number in jailed:
             assert (address[number] in registered) == any(
                 isinstance(event, events.Jailed) and event.operator == address[number]
@@ -261,7 +265,8 @@ class Stakes(RuleBasedStateMachine):
                 for item in self.world.chain.entries[: self.world.exchange.inbox.next_index]
                 if item.account == POOL and item.token == token
             )
-            assert self.free(POOL, token) == share + gifts - self.paid[token]
+            gone = self.paid[token] + self.forfeited[token]
+            assert self.free(POOL, token) == share + gifts - gone
 
     def teardown(self) -> None:
         again = self.world.make_exchange(**self.world.changes)

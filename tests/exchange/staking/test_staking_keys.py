@@ -219,9 +219,17 @@ def test_replaced_keys_stay_reserved_for_many_epochs(world):
         world.begin()
 
 
-def test_keys_replaced_before_an_election_saw_them_are_free_when_the_operator_leaves(world):
+def test_keys_replaced_before_an_election_saw_them_are_free_at_once(world):
     trader, other = world.outsiders[:2]
     world.ask(trader, Join(make_keys(50, trader), 5_000))
+    rotate(world, trader, 60)
+    assert codes(world.ask(other, Join(make_keys(50, other), 5_000))) == []
+
+
+def test_keys_that_an_elected_validator_has_replaced_are_free_when_it_leaves(world):
+    trader, other = world.outsiders[:2]
+    world.ask(trader, Join(make_keys(50, trader), 5_000))
+    world.begin()
     rotate(world, trader, 60)
     keys = make_keys(50, other)
     assert codes(world.ask(other, Join(keys, 5_000))) == ["E224"]
@@ -264,19 +272,6 @@ def test_keys_are_free_once_the_stake_is(world):
         assert codes(world.ask(other, Join(keys, 5_000))) == ["E224"]
         world.begin(holders=rest)
     assert codes(world.ask(other, Join(keys, 5_000))) == []
-
-
-def test_every_change_of_the_registry_changes_the_root():
-    roots = set()
-    for seed in (60, 61, None):
-        world = StakingWorld()
-        staking = world.exchange.staking
-        before = staking.counters()
-        if seed is not None:
-            rotate(world, world.operators[0], seed)
-            assert staking.counters() != before
-        roots.add(staking.counters()[-1])
-    assert len(roots) == 3
 
 
 def test_a_genesis_validator_says_what_a_registration_would():

@@ -4,6 +4,7 @@ import pytest
 
 from outcry.exchange.governance.resolutions import Resolutions
 from outcry.exchange.types.resolutions import MotionRefused, NoVote
+from outcry.features.staking.rules.admission import ValidatorAdmission
 from outcry.features.staking.types.actions import Join, Leave
 from outcry.features.staking.types.admission import AdmitValidator, SetAdmission
 from tests.exchange.staking.staking_world import OPERATORS, STAKE_MIN, StakingWorld, make_keys
@@ -12,8 +13,6 @@ from tests.exchange.world import codes, restored
 
 class Admitting(StakingWorld):
     """Four operators of equal power, and the candidates `eve` and `fay`."""
-
-    version = 8
 
     def __init__(self, **changes):
         super().__init__(**changes)
@@ -29,7 +28,8 @@ class Admitting(StakingWorld):
             assert not codes(self.ask(self.operators[number], motion))
 
     def waiting(self):
-        return {one.operator for one in self.exchange.roster() if one.awaits_admission}
+        admission = self.exchange.context.the(ValidatorAdmission)
+        return set(filter(admission.is_awaited_by, self.exchange.staking.registry.operators()))
 
     def motions(self):
         return [one.motion for one in self.exchange.context.the(Resolutions).support()]
@@ -47,6 +47,12 @@ def test_admission_takes_more_than_two_thirds_of_the_power(world):
     world.begin(powers=[34, 33, 17, 16])
     world.vote(AdmitValidator(world.eve), [0])
     assert world.waiting() == {world.fay}
+
+
+def test_only_an_admitted_candidate_is_elected(world):
+    world.vote(AdmitValidator(world.eve))
+    world.begin()
+    assert {one.operator for one in world.exchange.roster()} == {*OPERATORS, world.eve}
 
 
 def test_an_operator_votes_for_several_candidates_at_a_time(world):

@@ -221,24 +221,18 @@ def test_a_stop_order_is_placed_and_charged_although_its_owner_is_overdrawn(worl
     assert world.available(who) < before
 
 
-@pytest.mark.parametrize(
-    ("version", "fills", "reason"), [(7, 5_120, "filled"), (8, 5_000, "steps")]
-)
-def test_one_order_meets_a_limited_number_of_makers(monkeypatch, version, fills, reason):
-    monkeypatch.setattr(WorkWorld, "version", version)
+def test_one_order_meets_a_limited_number_of_makers():
     world = WorkWorld()
     for maker in [world.person(100_000_000) for _ in range(8)]:
         world.run(*(maker.envelope(*ORDERS) for _ in range(10)))
     result = world.run(world.person(200).envelope(sell(100, 5_120)))
-    assert (len(of(result, Filled)), of(result, Closed)[-1].reason) == (fills, reason)
+    assert (len(of(result, Filled)), of(result, Closed)[-1].reason) == (5_000, "steps")
 
 
-@pytest.mark.parametrize(("version", "refusals"), [(7, []), (8, ["E112"])])
-def test_a_sealed_envelope_closes_its_account_only_once(monkeypatch, version, refusals):
-    monkeypatch.setattr(WorkWorld, "version", version)
+def test_a_sealed_envelope_closes_its_account_only_once():
     world, twice = WorkWorld(), [CloseAccount()] * 2
     item = replace(sealed(world.person(1).envelope(Together())), actions=())
-    assert codes(world.run(unsealed(item, codec.encode(twice)))) == refusals
+    assert codes(world.run(unsealed(item, codec.encode(twice)))) == ["E112"]
 
 
 @pytest.mark.parametrize(("shown_max", "refusals"), [(100, []), (50, ["E206"])])

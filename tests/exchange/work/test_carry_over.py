@@ -4,10 +4,9 @@ from random import Random
 
 import pytest
 
-from outcry.exchange import EntryKind, unsealed
+from outcry.exchange import EntryKind
 from outcry.exchange.due import NOW
 from outcry.exchange.money.transfers import Transfers
-from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.orders.commitments import commitment
 from outcry.exchange.orders.offers import Offers
 from outcry.exchange.types.actions import (
@@ -18,13 +17,11 @@ from outcry.exchange.types.actions import (
     Pay,
     Reveal,
     Transfer,
-    Withdraw,
 )
 from outcry.exchange.types.events import Closed, Filled, Forfeited, Placed, Revealed
 from outcry.exchange.types.faults import EnvelopesWait
 from outcry.exchange.types.genesis import MarketRules
 from outcry.exchange.work import carry_over, scheduler
-from outcry.primitives import codec
 from tests.exchange.recovering import Recovering, plant
 from tests.exchange.work.world import CENT, DOLLAR, WorkWorld, of, sealed
 from tests.exchange.world import NETWORK, QUOTE, buy, codes, restored, sell
@@ -143,16 +140,6 @@ def test_a_flood_does_not_cost_a_committed_order_its_bond():
     result = world.run(*fillers(world, 9), bogus, valid)
     assert of(result, Revealed)
     assert bogus.id in result.waiting
-
-
-def test_a_recovery_of_version_7_sees_what_later_versions_take_for_void(monkeypatch):
-    monkeypatch.setattr(RecoveringWorld, "version", 7)
-    world = RecoveringWorld()
-    who = world.person(10)
-    plant(monkeypatch, WithdrawalQueue, "act", lambda _, request: request.position == 0)
-    actions = [Withdraw(QUOTE, DOLLAR, who.address), CloseAccount(), CloseAccount()]
-    world.run(unsealed(sealed(who.envelope(buy(1, 1))), codec.encode(actions)))
-    assert [one.pause.name for one in world.exchange.pauses.in_force] == ["Withdraw"]
 
 
 def test_a_recovery_finds_the_failing_action_in_the_carry_over(monkeypatch):

@@ -1,7 +1,5 @@
 """Validators' nodes and the traders of other features get the work that they need."""
 
-import pytest
-
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.exchange.types.events import Closed, Filled
 from outcry.exchange.work.allowances import Allowances
@@ -15,16 +13,12 @@ from tests.exchange.world import buy, sell
 from tests.features.proven.rules.world import ProvenWorld
 
 
-class MeteredProvenWorld(ProvenWorld):
-    version = 8
-
-
 def allowance(world, address):
     return world.exchange.context.the(Allowances).table.of(world.exchange.accounts.known(address))
 
 
 def test_money_in_the_proven_state_counts_from_its_deposit_on():
-    world = MeteredProvenWorld.opened()
+    world = ProvenWorld.opened()
     table, owner = world.exchange.context.the(Allowances).table, world.ledger.owners[1]
     in_wallets = [sum(one) for one in world.exchange.account(owner).balances]
     amounts = [*enumerate(in_wallets), *world.ledger.balances(1).items()]
@@ -35,14 +29,14 @@ def test_money_in_the_proven_state_counts_from_its_deposit_on():
 
 
 def test_fees_in_the_proven_state_bring_work():
-    world = MeteredProvenWorld.opened()
+    world = ProvenWorld.opened()
     world.exchange.context.the(Allowances).table.cent_units = [1, 1]
     _, taker = of(world.trade(), ProvenFilled)
     assert allowance(world, taker.account).spent < 0
 
 
 def test_a_validators_stake_counts_for_the_account_of_its_node():
-    world, node = MeteredProvenWorld(), VALIDATORS[0].evm
+    world, node = ProvenWorld(), VALIDATORS[0].evm
     world.run(report=[world.chain.add(node, 0, 1)])
     before = allowance(world, node).funds
     world.run(time_ms=world.exchange.time_ms + SILENCE_MS_MAX)
@@ -52,7 +46,7 @@ def test_a_validators_stake_counts_for_the_account_of_its_node():
 
 
 def test_a_valid_liquidation_round_is_not_charged():
-    world = lent(version=8)
+    world = lent()
     world.borrower(2_000, ETH=1)
     world.set_price(240_000, ETH)
     before = world.exchange.engine.meter.prepaid
@@ -60,11 +54,10 @@ def test_a_valid_liquidation_round_is_not_charged():
     assert world.exchange.engine.meter.prepaid - before > 100
 
 
-@pytest.mark.parametrize(("version", "fills", "reason"), [(7, 5, "filled"), (8, 3, "steps")])
-def test_a_perpetual_order_meets_a_limited_number_of_makers(monkeypatch, version, fills, reason):
+def test_a_perpetual_order_meets_a_limited_number_of_makers(monkeypatch):
     monkeypatch.setattr(plan, "MAKERS_MAX", 3)
-    world = PerpetualWorld(version=version)
+    world = PerpetualWorld()
     maker, taker, mark = world.trader(1_000 * USD), world.trader(1_000 * USD), world.market().mark
     world.must(maker, *[sell(mark, 1, market=BTC)] * 5)
     result = world.act(taker, buy(mark, 5, market=BTC))
-    assert (len(of(result, Filled)), of(result, Closed)[-1].reason) == (fills, reason)
+    assert (len(of(result, Filled)), of(result, Closed)[-1].reason) == (3, "steps")
