@@ -6,8 +6,11 @@ from contextlib import AbstractContextManager
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.types.genesis import PPM
-from outcry.features.staking.rules.rewards import YEAR_MS, Rewards
+from outcry.features.staking.rules.checks import Checks, Merit
+from outcry.features.staking.rules.payouts import Payouts
+from outcry.features.staking.rules.rewards import EMISSION, YEAR_MS, Rewards
 from outcry.features.staking.rules.stakes import Staking
+from outcry.primitives.election.scores import SCORE_ONE
 from tests.mutants.registry import Mutant, patched
 from tests.mutants.treasury import Treasury
 
@@ -58,64 +61,43 @@ def release_an_epoch_early() -> AbstractContextManager[None]:
     return patched((Staking, "_age", age_faster))
 
 
-def _splitting(split):
-    return patched((Rewards, "_split", split))
-
-
 def pay_by_stake() -> AbstractContextManager[None]:
-    split = Rewards._split
-
-    def by_stake(self, payer, token, units, weights, source):
-        staked = [
-            type(item)(item.operator, account.bonded)
-            for item in weights
-            if (account := self._context.accounts.get(item.operator)) is not None
-        ]
-        return split(self, payer, token, units, staked, source)
-
-    return _splitting(by_stake)
+    return patched((Checks, "merit", lambda _checks, _operator: Merit(SCORE_ONE, SCORE_ONE)))
 
 
 def lose_what_is_left() -> AbstractContextManager[None]:
-    """What the parts leave over is taken from the payer all the same."""
-    split = Rewards._split
+    """What nobody has earned is taken from the reserve all the same."""
+    close = Payouts._close
 
-    def whole(self, payer, token, units, weights, source):
-        paid = split(self, payer, token, units, weights, source)
-        if paid:
-            payer.wallets[token].free -= units - paid
-        return paid
+    def close_whole(self, epoch):
+        emitted, fees = close(self, epoch)
+        offered = sum(one.units for one in self.period.incomes if one.source == EMISSION)
+        self._rewards.reserve.wallets[self._staking.token].free -= offered - emitted
+        return emitted, fees
 
-    return _splitting(whole)
+    return patched((Payouts, "_close", close_whole))
 
 
 def emit_without_a_reserve() -> AbstractContextManager[None]:
-    def pay(self, weights, time_ms):
-        token, since = self._genesis.token, self.since_ms
-        elapsed = 0 if since is None else time_ms - since
+    def emit(self, time_ms):
+        token, elapsed = self._genesis.token, time_ms - self.since_ms
         self.since_ms = time_ms
         supply = self._context.supply[token] - self.reserve.wallets[token].free
-        due = supply * self._genesis.inflation_ppm * elapsed // (YEAR_MS * PPM)
-        emitted = self._split(self.reserve, token, due, weights, "emission")
-        fees = [
-            self._split(self.pool, number, wallet.free, weights, "fees")
-            for number, wallet in enumerate(self.pool.wallets)
-        ]
-        return emitted, fees
+        return supply * self._genesis.inflation_ppm * elapsed // (YEAR_MS * PPM)
 
-    return patched((Rewards, "pay", pay))
+    return patched((Rewards, "emit", emit))
 
 
 def emit_since_the_beginning() -> AbstractContextManager[None]:
-    pay = Rewards.pay
+    emit = Rewards.emit
 
-    def pay_again(self, weights, time_ms):
+    def emit_again(self, time_ms):
         since = self.since_ms
-        paid = pay(self, weights, time_ms)
+        units = emit(self, time_ms)
         self.since_ms = since
-        return paid
+        return units
 
-    return patched((Rewards, "pay", pay_again))
+    return patched((Rewards, "emit", emit_again))
 
 
 def share_each_blocks_fees() -> AbstractContextManager[None]:
@@ -179,7 +161,7 @@ MUTANTS = [
     ),
     _mutant(
         "rewards-remainder-lost",
-        "What rounding leaves of a payment is taken from the reserve, and nobody gets it.",
+        "Emission that was not earned is taken from the reserve, and nobody gets it.",
         lose_what_is_left,
         "books",
     ),

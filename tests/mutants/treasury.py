@@ -2,7 +2,7 @@
 
 books      the exchange's own audit, and the sum over all accounts: nothing comes or goes
 slashes    a verdict takes its part of all that is staked, bonded or not
-rewards    an epoch's payments go by weight, each part rounded down
+rewards    an epoch's payments go by stake and quality, with a commission for the voters
 emission   supply x inflation x elapsed / year is emitted, or what the reserve has
 fee-share  the pool got the floor of its share of all fees so far, no less and no more
 unbonding  a stake is free two epochs after its validator was in a set last, not before
@@ -11,13 +11,16 @@ reporters  a deposit is credited when two thirds of those in the set now have re
 
 import random
 from dataclasses import dataclass
+from fractions import Fraction
 
 from outcry.exchange import BlockInput
 from outcry.exchange.money.system_accounts import pool_address, reserve_address
 from outcry.exchange.types.events import Filled
 from outcry.exchange.types.faults import StateCorrupt
+from outcry.features.staking.rules.payouts import Payouts
 from outcry.features.staking.types.actions import Leave
-from outcry.features.staking.types.events import EpochClosed, Rewarded, StakeChanged
+from outcry.features.staking.types.events import Rewarded, StakeChanged
+from outcry.primitives.election.scores import SCORE_ONE
 from tests.exchange.staking.staking_world import FUNDS, YEAR_MS, StakingWorld
 from tests.exchange.world import BASE, NETWORK, QUOTE, Trader, buy, observed, sell
 from tests.mutants.engines import BySeed, Finding
@@ -25,8 +28,9 @@ from tests.mutants.engines import BySeed, Finding
 EPOCHS = 8
 LEAVES_IN, FREE_IN = 3, 6  # the epoch in which it leaves, and the first with the stake free
 TRADES = 3  # in an epoch
-RESERVE_UNITS = 400_000
+RESERVE_UNITS = 200_000
 INFLATION_PPM, SHARE_PPM, PPM = 20_000, 700_000, 1_000_000
+FOR_VOTERS = Fraction(5, 100)
 RESERVE, POOL = reserve_address(NETWORK), pool_address(NETWORK)
 
 
@@ -96,28 +100,34 @@ class _Epochs:
         return None
 
     def _begin(self, epoch: int) -> Finding | None:
-        """The first block of an epoch, with verdicts, weights and time by the dice."""
+        """The first block of an epoch, with verdicts, qualities and time by the dice."""
         world, dice = self._world, self._dice
         slashes: dict[bytes, int] = {}
-        weights: dict[bytes, int] = {}
+        qualities: dict[bytes, int] = {}
         after_ms = 0
         leaves = dice is not None and epoch > LEAVES_IN
         holders = [trader.address for trader in world.operators[: 3 if leaves else 4]]
         if dice is not None:
             if epoch == LEAVES_IN:
                 world.ask(self._leaver, Leave())
-            weights = {name: dice.randint(0, 9) for name in holders}
+            qualities = {name: dice.randint(0, SCORE_ONE) for name in world.exchange.inbox.holders}
             slashes = {dice.choice(world.operators).address: dice.randint(1, 90_000)}
             if epoch == FREE_IN - 1:
                 slashes = {self._leaver.address: 50_000}
             after_ms = dice.randint(1, YEAR_MS)
         staked = {trader: world.stake(trader) for trader in world.operators}
-        pays = {RESERVE: self._units(RESERVE)}
-        result = world.begin(holders=holders, weights=weights, slashes=slashes, after_ms=after_ms)
-        pays[RESERVE] += self._slashed(staked, slashes)
+        reserve = self._units(RESERVE) + self._slashed(staked, slashes)
+        earning = {
+            trader.address: bonded - bonded * slashes.get(trader.address, 0) // PPM
+            for trader, (_, bonded, _) in staked.items()
+        }
+        result = world.begin(
+            holders=holders, qualities=qualities, slashes=slashes, after_ms=after_ms
+        )
         return (
             self._slashes(staked, slashes, result.events)
-            or self._rewards(result.events, weights, pays[RESERVE], world.exchange.time_ms)
+            or self._emission(reserve)
+            or self._rewards(result.events, earning, qualities)
             or self._unbonding(epoch, result.events)
         )
 
@@ -141,25 +151,37 @@ class _Epochs:
                 return Finding("slashes", f"{what}, {now + later} are left")
         return None
 
-    def _rewards(
-        self, events: list, weights: dict[bytes, int], reserve: int, now_ms: int
-    ) -> Finding | None:
-        supply = self._deposited[BASE] - reserve
+    def _offered(self) -> int:
+        """The emission that validators could have earned in the last epoch."""
+        incomes = self._world.exchange.context.the(Payouts).period.incomes
+        return sum(income.units for income in incomes if income.source == "emission")
+
+    def _emission(self, reserve: int) -> Finding | None:
+        supply, now_ms = self._deposited[BASE] - reserve, self._world.exchange.time_ms
         elapsed, self._paid_ms = now_ms - self._paid_ms, now_ms
         due = min(reserve, supply * INFLATION_PPM * elapsed // (YEAR_MS * PPM))
-        whole = sum(weights.values())
-        paid = 0
-        for event in events:
-            if isinstance(event, Rewarded) and event.source == "emission":
-                part = due * weights[event.operator] // whole
-                paid += event.units
-                if event.units > due:
-                    return Finding("emission", f"{event.units} units are paid out of {due}")
-                if event.units != part:
-                    return Finding("rewards", f"{event.units} units are paid, not {part}")
-        (closed,) = [event for event in events if isinstance(event, EpochClosed)]
-        if closed.emitted > due or (whole and closed.emitted <= due - len(weights)):
-            return Finding("emission", f"{closed.emitted} units are emitted, {due} are due")
+        if self._offered() != due:
+            return Finding("emission", f"{self._offered()} units are emitted, {due} are due")
+        return None
+
+    def _rewards(
+        self, events: list, stakes: dict[bytes, int], qualities: dict[bytes, int]
+    ) -> Finding | None:
+        """Each voter gets its part, but for the rounding of a running total."""
+        paid = {
+            event.operator: event.units
+            for event in events
+            if isinstance(event, Rewarded) and event.source == "emission"
+        }
+        earned = {
+            name: Fraction(stakes[name] * quality, sum(stakes.values()) * SCORE_ONE)
+            for name, quality in qualities.items()
+        }
+        for name, quality in qualities.items():
+            voting = sum(earned.values()) * Fraction(quality, len(qualities) * SCORE_ONE)
+            due = self._offered() * ((1 - FOR_VOTERS) * earned[name] + FOR_VOTERS * voting)
+            if abs(paid.get(name, 0) - due) > 1:
+                return Finding("rewards", f"{paid.get(name, 0)} units are paid, not {round(due)}")
         return None
 
     def _unbonding(self, epoch: int, events: list) -> Finding | None:
