@@ -126,9 +126,7 @@ def get(
     cid: CidArgument,
     to: Annotated[
         Path | None,
-        typer.Option(
-            "--output", "--to", metavar="FILE", help="File to write; default: a file named CID."
-        ),
+        typer.Option("--output", metavar="FILE", help="File to write; default: a file named CID."),
     ] = None,
     key: Annotated[
         str, typer.Option("--key", help="Key of a file that was shared in a private room.")

@@ -201,7 +201,6 @@ ApiOption = Annotated[
     str,
     typer.Option(
         "--node",
-        "--api",
         envvar="OUTCRY_NODE",
         metavar="URL[,URL]",
         callback=_checked,
@@ -238,7 +237,6 @@ AccountOption = Annotated[
     str,
     typer.Option(
         "--account",
-        "--subaccount",
         envvar="OUTCRY_ACCOUNT",
         metavar="N|ACCOUNT",
         callback=_checked_account,

@@ -19,8 +19,8 @@ from outcry import features
 from outcry.cli.option_groups import App
 from outcry.cli.parsing.group import HELP_WORDS, Group
 from outcry.cli.parsing.guard import guarded
+from outcry.cli.parsing.pairs import join_pairs
 from outcry.cli.parsing.parameters import adapt
-from outcry.cli.parsing.spellings import keep_earlier_spellings
 
 
 class Heading(Enum):
@@ -199,19 +199,17 @@ def _load(name: str) -> Any:
     return made
 
 
-def prepare(command: Any, before: str = "") -> None:
+def prepare(command: Any) -> None:
     """Adapt the parameters of a command and of all below it, and let their help fill its lines.
 
     Typer fills those of the first paragraph only, and ends the others as the source does.
-    The command's name is typed after the words `before`.
     """
-    path = f"{before}{command.name}"
-    keep_earlier_spellings(command, path)
+    join_pairs(command)
     _adapt_parameters(command)
     paragraphs = (command.help or "").split("\n\n")
     command.help = "\n\n".join(paragraph.replace("\n", " ") for paragraph in paragraphs)
     for inner in getattr(command, "commands", {}).values():
-        prepare(inner, f"{path} ")
+        prepare(inner)
 
 
 def _adapt_parameters(command: Any) -> None:

@@ -12,7 +12,7 @@ from tests.client.single_node import ROOT
 from tests.providers import Busy, FewLogs, provider
 
 RECEIPT = "eth_getTransactionReceipt"
-DEPOSIT = ("wallet", "deposit", "USD", "100")
+DEPOSIT = ("wallet", "deposit", "100", "USD")
 
 
 @pytest.fixture
@@ -66,7 +66,7 @@ def test_money_that_was_received_is_said_to_be_whatever_logs_there_are(
     wallet = make_wallet(f"frank{manners._blocks}")
     trade(*DEPOSIT, "--wallet", wallet)
     with provider(network.bank.url, manners) as url:
-        told = trade("withdraw", "USD", "50", "--receive", "--wallet", wallet, "--evm", url)
+        told = trade("withdraw", "50", "USD", "--receive", "--wallet", wallet, "--evm", url)
     assert ("paid in 0x" if manners._blocks else "paid; the endpoint does not say") in told.out
 
 
@@ -76,10 +76,10 @@ def test_withdrawals_to_somebody_else_are_listed_for_whoever_asked(network, trad
     trade(*DEPOSIT, "--wallet", wallet)
     for nobody in (bytes(20), network.bank.genesis.vault):
         where = checksum_address(nobody)
-        refused = trade("withdraw", "USD", "5", "--to", where, "--wallet", wallet, code=1)
+        refused = trade("withdraw", "5", "USD", "--to", where, "--wallet", wallet, code=1)
         assert "error E426" in refused.err
-    trade("withdraw", "USD", "50", "--to", other, "--wallet", wallet)
-    trade("withdraw", "USD", "40", "--receive", "--wallet", wallet)
+    trade("withdraw", "50", "USD", "--to", other, "--wallet", wallet)
+    trade("withdraw", "40", "USD", "--receive", "--wallet", wallet)
     found = trade("wallet", "withdrawals", "--wallet", wallet, "--json")["withdrawals"]
     assert {(row["amount"], row["to"]) for row in found} == {
         ("50", other),

@@ -134,7 +134,7 @@ def test_when_it_is_silent_it_is_stopped_and_pays(books, told, outcry):
 @pytest.mark.parametrize(
     ("words", "entry"),
     [
-        (("withdraw", "usd", "0.002"), (1, 0, 20)),
+        (("withdraw", "0.002", "usd"), (1, 0, 20)),
         (("withdraw", "BTC"), (1, 1, 0)),
         (("cancel",), (2, 0, 0)),
         (("close",), (3, 0, 0)),
@@ -150,12 +150,12 @@ def test_requests_go_through_the_contract(books, told, words, entry):
 
 @pytest.mark.usefixtures("books")
 def test_a_token_that_the_vault_has_not_is_refused(outcry):
-    assert "E461" in outcry("settlement", "withdraw", "XYZ").err
+    assert "E461" in outcry("settlement", "withdraw", "all", "XYZ").err
 
 
 @pytest.mark.usefixtures("books")
 def test_the_kit_holds_what_the_command_would_send(told, tmp_path):
-    found = told("exit-kit", "--directory", "kit")
+    found = told("exit-kit", "--dir", "kit")
     assert found == {"directory": "kit", "rollup": 1, "steps": 3}
     kit = json.loads((tmp_path / "kit" / "kit.json").read_text())
     assert [step["what"] for step in kit["steps"][1:]] == [
@@ -173,7 +173,7 @@ def test_an_exit_by_a_current_kit_asks_no_more_after_ten_times_as_many_blocks(bo
         told("exit-kit")
         books.bench.advance(SILENCE_S + 1)
         with provider(evm.url, manners := Manners()) as url:
-            assert told("exit", "--kit", "outcry-exit", "--dry-run", "--rpc", url)["payments"]
+            assert told("exit", "--kit", "outcry-exit", "--dry-run", "--evm", url)["payments"]
         return manners.asked["eth_call"], manners.asked["eth_getLogs"]
 
     assert requests_after(1) == requests_after(18)
@@ -203,7 +203,7 @@ def test_the_kit_is_saved_again_after_each_rollup_block(books, outcry, monkeypat
 
 @pytest.mark.usefixtures("books")
 def test_without_an_endpoint_that_answers_it_says_so(outcry):
-    done = outcry("settlement", "rebuild", "--rpc", "http://127.0.0.1:1")
+    done = outcry("settlement", "rebuild", "--evm", "http://127.0.0.1:1")
     assert (done.code, "E701" in done.err) == (3, True)
 
 
@@ -236,7 +236,7 @@ def test_a_kit_says_that_it_came_from_a_table(books, outcry, told, omit_withdraw
 
 @pytest.mark.long
 def test_a_table_cannot_hide_a_withdrawal_of_the_own_kit(books, told, omit_withdrawals):
-    told("exit-kit", "--directory", "own")
+    told("exit-kit", "--dir", "own")
     books.commit({1: (BOB, (24, 0))})
     found = told("exit", "--kit", "own", "--table", omit_withdrawals(), "--dry-run")
     assert len(found["payments"]) == 2
@@ -245,7 +245,7 @@ def test_a_table_cannot_hide_a_withdrawal_of_the_own_kit(books, told, omit_withd
 @pytest.mark.usefixtures("books")
 @pytest.mark.long
 def test_a_named_table_replaces_a_false_one_in_later_runs(told, omit_withdrawals, monkeypatch):
-    told("exit-kit", "--directory", "trusted")
+    told("exit-kit", "--dir", "trusted")
     omit_withdrawals()
     monkeypatch.setattr("outcry.cli.exits.tables.UNREAD_ROLLUPS_MIN", 1)
     runs = [], ["--table", f"trusted/{TABLE_FILE}"], []

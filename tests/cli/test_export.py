@@ -194,8 +194,8 @@ def test_money_that_came_and_left_is_in_the_table(
     trade: Outcry, make_wallet: Callable[[str], str]
 ) -> None:
     exporter = "--wallet", make_wallet("exporter")
-    trade("wallet", "deposit", "USD", "1000", *exporter)
-    trade("withdraw", "USD", "5", "--receive", *exporter)
+    trade("wallet", "deposit", "1000", "USD", *exporter)
+    trade("withdraw", "5", "USD", "--receive", *exporter)
     rows = list(csv.DictReader(io.StringIO(trade("export", *exporter).out)))
     rows = [row for row in rows if row["category"] != "unrealised"]  # a node sees payouts late
     told = [(row["type"], row["received"], row["sent"], row["fee"]) for row in rows]

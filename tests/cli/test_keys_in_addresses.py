@@ -17,7 +17,7 @@ AWAY = f"http://127.0.0.1:9/v3/{KEY}"
         (["status", "--node", AWAY], 3),
         (["status", "--node", f"127.0.0.1:9/{KEY}"], 2),
         (["wallet", "balance", "--evm", f"htps://example.org/{KEY}"], 2),
-        (["exit-kit", "--rpc", AWAY, "--vault", NOBODY, "--address", NOBODY], 3),
+        (["exit-kit", "--evm", AWAY, "--vault", NOBODY, "--address", NOBODY], 3),
     ],
 )
 def test_no_command_repeats_the_key_in_an_address(outcry, words, code):
@@ -39,7 +39,7 @@ def test_nobody_else_can_read_the_addresses_in_a_nodes_configuration(outcry, tmp
     config = tmp_path / "node.toml"
     assert KEY in config.read_text()
     assert config.stat().st_mode & 0o077 == 0
-    split = ["signer", "split", "--config", "node.toml", "--to", "safe", "--light"]
+    split = ["signer", "split", "--config", "node.toml", "--output", "safe", "--light"]
     done = outcry(*split, "--address", "127.0.0.1:9100")
     assert done.code == 0, done.err
     assert config.stat().st_mode & 0o077 == 0

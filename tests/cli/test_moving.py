@@ -82,8 +82,8 @@ def kill_move_once_it_waits():
 
 def test_a_trader_follows_the_successor_although_the_command_is_killed(networks, run):
     new, as_operator = networks.new, ("--wallet", "operator.json")
-    run("wallet", "deposit", "USD", "250.5")
-    run("wallet", "deposit", "BTC", "2")
+    run("wallet", "deposit", "250.5", "USD")
+    run("wallet", "deposit", "2", "BTC")
     run("order", "place", "BTC-USD", "sell", "1", "90000", "--yes")
     assert moving.NoSuccessor.code in run("move", "--yes", code=1).err
 
@@ -92,7 +92,7 @@ def test_a_trader_follows_the_successor_although_the_command_is_killed(networks,
     named = run(*vote, *as_operator, "--json")["resolutions"]["moving"]
     assert named["network"] == "0x" + new.bank.genesis.network_id().hex()
     assert "outcry move" in run("status").out
-    assert "successor" in run("wallet", "deposit", "USD", "1").err
+    assert "successor" in run("wallet", "deposit", "1", "USD").err
 
     wait_until_final(networks.old)
     kill_move_once_it_waits()
@@ -138,12 +138,12 @@ def test_the_successor_opens_its_pool_by_vote_and_takes_a_proof_through_its_vaul
     assert "E196" in run(*vote, code=1).err
     assert "1,500" in run(*vote, "--daily", "USD=1,500", code=2).err
     run(*vote, "--node", networks.new.url)
-    run("wallet", "deposit", "USD", "10", "--node", networks.new.url)
-    run("private", "shield", "USD", "4", "--node", networks.new.url)
+    run("wallet", "deposit", "10", "USD", "--node", networks.new.url)
+    run("private", "shield", "4", "USD", "--node", networks.new.url)
     balances = run("account", "--node", networks.new.url, "--json")["balances"]
     assert balances[0]["free"] == "5.5"
 
-    out = ("private", "withdraw", "USD", "3", "me", "--yes", "--node", networks.new.url)
+    out = ("private", "withdraw", "3", "USD", "--to", "me", "--yes", "--node", networks.new.url)
     requests = run("status", "--node", networks.new.url, "--json")["evm"]["entries_consumed"]
     assert "everybody will see" in run("--through-vault", networks.new.bank.url, *out).err
     told = run("status", "--node", networks.new.url, "--json")["evm"]["entries_consumed"]

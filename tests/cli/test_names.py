@@ -24,7 +24,7 @@ def test_a_name_is_taken_or_given_up(outcry: Outcry) -> None:
 def test_people_are_called_by_their_names(trade: Outcry, make_wallet: Callable[[str], str]) -> None:
     alice, bob = (("--wallet", make_wallet(name)) for name in ("named", "unnamed"))
     for who in (alice, bob):
-        trade("wallet", "deposit", "BTC", "1", *who)
+        trade("wallet", "deposit", "1", "BTC", *who)
     assert "take one with: outcry account name" in trade("account", "name", *alice).out
     assert "your name is alice" in trade("account", "name", "alice", *alice).out
     assert "called alice" in trade("account", *alice).out
@@ -51,18 +51,18 @@ def test_money_goes_to_a_name_and_all_of_it_if_wanted(
 ) -> None:
     payer, payee = (("--wallet", make_wallet(name)) for name in ("payer", "payee"))
     for who in (payer, payee):
-        trade("wallet", "deposit", "BTC", "1", *who)
+        trade("wallet", "deposit", "1", "BTC", *who)
     trade("account", "name", "penny", *payee)
     address = trade("account", "penny", "--json")["address"]
     assert trade("account", "list", "@penny", "--json")["accounts"][0]["address"] == address
-    paid = trade("account", "transfer", "BTC", "0.25", "penny", *payer)
+    paid = trade("account", "transfer", "0.25", "BTC", "--to", "penny", *payer)
     assert f"penny is {address}".lower() in paid.err.lower()
     trade("account", "transfer", "btc", "ALL", "penny", *payer)
     assert trade("account", "penny", "--json")["balances"][1]["free"] == "2"
-    assert "has no free BTC" in trade("withdraw", "BTC", "all", *payer, code=2).err
-    assert trade("withdraw", "BTC", "all", *payee, "--json")["amount"] == "2"
+    assert "has no free BTC" in trade("withdraw", "all", "BTC", *payer, code=2).err
+    assert trade("withdraw", "all", "BTC", *payee, "--json")["amount"] == "2"
     owned = trade("wallet", "balance", *payer, "--json")["tokens"][0]["chain"]
-    assert trade("wallet", "deposit", "USD", "all", *payer, "--json")["amount"] == owned
+    assert trade("wallet", "deposit", "all", "USD", *payer, "--json")["amount"] == owned
 
 
 @pytest.mark.long
@@ -72,7 +72,7 @@ def test_a_community_has_a_room(
     carol, dave = (("--wallet", make_wallet(name)) for name in ("carol", "dave"))
     assert "E108" in trade("room", "open", "lounge", *carol, code=1).err
     for who in (carol, dave):
-        trade("wallet", "deposit", "BTC", "1", *who)
+        trade("wallet", "deposit", "1", "BTC", *who)
     trade("account", "name", "dave", *dave)
     dave_address = trade("account", "--json", *dave)["address"]
     words = "--about", "All are welcome", "--slow", "5s", "--keep", "30d", "--moderator", "dave"
@@ -117,7 +117,7 @@ def test_a_room_is_opened_through_the_vault(
     trade: Outcry, make_wallet: Callable[[str], str], network: SingleNode
 ) -> None:
     erin = "--wallet", make_wallet("erin")
-    trade("wallet", "deposit", "BTC", "1", *erin)
+    trade("wallet", "deposit", "1", "BTC", *erin)
     try:
         opened = trade("--through-vault", network.bank.url, "room", "open", "library", *erin)
     finally:

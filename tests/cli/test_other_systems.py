@@ -27,7 +27,7 @@ COMMANDS = "without_unix.run(sys.argv[1:])"
 A_DAY = [
     "--help",
     "status",
-    "wallet deposit USD 1000",
+    "wallet deposit 1000 USD",
     "order place XOM-USD buy 5 1",
     "order list",
     "book XOM-USD",
@@ -38,9 +38,9 @@ A_DAY = [
     "chat say XOM-USD 価格",
     "chat history XOM-USD",
     "file put sealed",
-    "withdraw USD 5",
+    "withdraw 5 USD",
     "export --output trades.csv --zone Europe/Berlin",
-    "private shield USD 10",
+    "private shield 10 USD",
     "private balance",
     "page --port 0 --json",
 ]

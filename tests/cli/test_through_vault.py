@@ -22,7 +22,7 @@ def test_an_owner_trades_without_any_key(
     trade: Outcry, make_wallet: Callable[[str], str], network: SingleNode
 ) -> None:
     wallet, through = make_wallet("eve"), ["--through-vault", network.bank.url]
-    trade("wallet", "deposit", "USD", "100", "--no-wait", "--wallet", wallet)
+    trade("wallet", "deposit", "100", "USD", "--no-wait", "--wallet", wallet)
     words = ["BTC-USD", "buy", "0.001", "100", "--wallet", wallet]
     told = trade(*through, "order", "place", *words, "--json")
     (order,) = told["orders"]

@@ -20,7 +20,7 @@ from outcry.primitives.codec import AMOUNT_MAX
 from tests.client.single_node import local_network
 from tests.waiting import recorded_block
 
-WITHDRAW = ("withdraw", "USD", "20")
+WITHDRAW = ("withdraw", "20", "USD")
 
 
 @pytest.fixture(scope="module")
@@ -69,7 +69,7 @@ def test_it_needs_no_trading_key_and_its_place_can_be_verified(network, owner, t
     assert "sequenced: block" in trade("verify-order", "--receipt", "told.json").out
     shown = trade("verify-order", str(told["height"]), "--json")["sequence"]
     assert [one["account"] for one in shown] == [owner.wallet.address.lower()]
-    assert "E105" in trade("withdraw", "USD", "81", code=1).err
+    assert "E105" in trade("withdraw", "81", "USD", code=1).err
     assert not list(Path().glob("*.under-way/*"))
 
 
@@ -253,10 +253,10 @@ def test_an_interrupted_withdrawal_of_all_holds_back_no_later_one(owner, trade, 
 
     with monkeypatch.context() as patch:
         patch.setattr("outcry.cli.withdraw.finish", interrupted)
-        trade("withdraw", "USD", "all", code=3)
-    assert "outcry wallet withdrawals" in trade("withdraw", "USD", "all", code=2).err
+        trade("withdraw", "all", "USD", code=3)
+    assert "outcry wallet withdrawals" in trade("withdraw", "all", "USD", code=2).err
     owner.wait_credited(owner.deposit("USD", "100"))
-    trade("withdraw", "USD", "all")
+    trade("withdraw", "all", "USD")
     assert dollars(owner) == 0
 
 

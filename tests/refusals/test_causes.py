@@ -44,11 +44,11 @@ def options(node, tmp_path_factory):
         ("order cancel-after 100000", "to 1 day"),
         ("order place BTC-PERP buy 1000000000 1", "has room for only"),
         ("position leverage BTC-PERP 101", "100"),
-        ("margin add BTC 0.0001", "steps of 0.001 BTC"),
-        ("margin add BTC 9000", "BTC more"),
-        ("margin add USDC 1", "did you mean USD?"),
+        ("margin add 0.0001 BTC", "steps of 0.001 BTC"),
+        ("margin add 9000 BTC", "BTC more"),
+        ("margin add 1 USDC", "did you mean USD?"),
         ("account balance", "outcry wallet balance"),
-        ("withdraw USD 3 --fee 2", "1.5 USD"),
+        ("withdraw 3 USD --fee 2", "1.5 USD"),
     ],
 )
 def test_a_command_says_what_would_do(outcry, options, command, wanted):

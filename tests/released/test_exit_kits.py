@@ -74,7 +74,7 @@ class Network:
 
     def leave(self, kit):
         done = self._run(
-            "exit", "--rpc", self.node.evm, "--kit", str(kit), "--wallet", f"{kit}.json", "--json"
+            "exit", "--evm", self.node.evm, "--kit", str(kit), "--wallet", f"{kit}.json", "--json"
         )
         assert done.out, done.err
         return json.loads(done.out)

@@ -33,7 +33,6 @@ def twins(
         int,
         typer.Option(
             "--validators",
-            "--n",
             min=VALIDATORS_MIN,
             max=VALIDATORS_MAX,
             help="Number of validators; less than a third of them run twice.",

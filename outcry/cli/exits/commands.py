@@ -143,9 +143,7 @@ def save_kit(
         str | None, typer.Option("--address", help="Address of the owner; default: the wallet's.")
     ] = None,
     wallet: WalletOption = WALLET_DEFAULT,
-    directory: Annotated[
-        Path, typer.Option("--dir", "--directory", help="Folder for the kit.")
-    ] = KIT_DEFAULT,
+    directory: Annotated[Path, typer.Option("--dir", help="Folder for the kit.")] = KIT_DEFAULT,
     watch: Annotated[
         bool, typer.Option("--watch", help="Save it again after each rollup block, until Ctrl-C.")
     ] = False,

@@ -30,7 +30,6 @@ RpcOption = Annotated[
     str,
     typer.Option(
         "--evm",
-        "--rpc",
         envvar="OUTCRY_EVM",
         metavar="URL[,URL]",
         help=EVM_HELP,

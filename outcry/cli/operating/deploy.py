@@ -39,7 +39,7 @@ def deploy(
     rpc: RpcOption,
     to: Annotated[
         Path,
-        typer.Option("--output", "--to", metavar="FILE", help="The new genesis file to write."),
+        typer.Option("--output", metavar="FILE", help="The new genesis file to write."),
     ] = GENESIS_DEFAULT,
     gas_money: Annotated[
         str,

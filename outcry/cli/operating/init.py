@@ -45,7 +45,7 @@ NameOption = Annotated[
     str, typer.Option("--name", help="Name of the node: 1 to 32 characters of a-z, 0-9 and -.")
 ]
 DirectoryOption = Annotated[
-    Path, typer.Option("--dir", "--directory", metavar="DIR", help="Directory for the new files.")
+    Path, typer.Option("--dir", metavar="DIR", help="Directory for the new files.")
 ]
 P2pOption = Annotated[
     str, typer.Option("--p2p", metavar="HOST:PORT", help="Address to listen on for other nodes.")

@@ -40,9 +40,7 @@ _SEALED = "sealed: it was exported, and signs nothing here"
 )
 def export_to(
     config: ConfigOption,
-    to: Annotated[
-        Path, typer.Option("--output", "--to", metavar="FILE", help="The new file to write.")
-    ],
+    to: Annotated[Path, typer.Option("--output", metavar="FILE", help="The new file to write.")],
     as_json: JsonOption = False,
 ) -> None:
     """Write a stopped validator's journal to a file, to move the validator to another machine.

@@ -103,7 +103,7 @@ def sign(
         int, typer.Option("--epoch", min=1, max=_LARGEST, help="The epoch that begins on it.")
     ],
     to: Annotated[
-        Path, typer.Option("--output", "--to", metavar="FILE", help="The file for the signature.")
+        Path, typer.Option("--output", metavar="FILE", help="The file for the signature.")
     ],
     yes: YesOption = False,
     as_json: JsonOption = False,

@@ -52,7 +52,7 @@ def split(
     config: ConfigOption,
     to: Annotated[
         Path,
-        typer.Option("--output", "--to", metavar="DIR", help="Directory for the signer's files."),
+        typer.Option("--output", metavar="DIR", help="Directory for the signer's files."),
     ],
     address: Annotated[
         str,

@@ -23,7 +23,6 @@ from outcry.cli.order.options import (
     MarketArgument,
     MarketOption,
     OrderArgument,
-    PostOnlyFlag,
     PriceArgument,
     ReduceOption,
     RestingLifetimeOption,
@@ -33,7 +32,6 @@ from outcry.cli.order.options import (
     TakeProfitOption,
     chosen_lifetime,
     chosen_self_trade,
-    one_lifetime,
 )
 from outcry.cli.order.parents import (
     AllOrNoneOption,
@@ -245,7 +243,6 @@ def replace(
     ],
     price: LimitPriceArgument,
     lifetime: RestingLifetimeOption = None,
-    post_only: PostOnlyFlag = False,
     self_trade: SelfTradeOption = "cancel-resting",
     yes: YesOption = False,
 ) -> None:
@@ -256,8 +253,7 @@ def replace(
         confirm_price(await check_of_replacement(trader, market, name, size, price), yes=yes)
         wanted = market, name, size, price
         mode = chosen_self_trade(self_trade)
-        is_passive = one_lifetime(lifetime, post_only=post_only) == "post-only"
-        return await trader.replace(*wanted, post_only=is_passive, self_trade=mode)
+        return await trader.replace(*wanted, post_only=lifetime == "post-only", self_trade=mode)
 
     send_orders(
         work, options, otherwise=f"order {order} keeps its place, or is filled to its new size"
@@ -284,7 +280,6 @@ def scale(
         ),
     ] = "",
     lifetime: RestingLifetimeOption = None,
-    post_only: PostOnlyFlag = False,
     yes: YesOption = False,
 ) -> None:
     """Place several limit orders at even distances between two prices, all or none.
@@ -294,7 +289,7 @@ def scale(
     from outcry.exchange.types.actions import Lifetime, Side
 
     async def work(trader: "Trader") -> "Submission":
-        chosen = chosen_lifetime(one_lifetime(lifetime, post_only=post_only)) or Lifetime.GTC
+        chosen = chosen_lifetime(lifetime) or Lifetime.GTC
         wanted = Side[side.upper()], size, first, last, orders, growth, client_id, chosen
         ladder = trader.scale(market, *wanted)
         confirm_price(await check_of(trader, *ladder), yes=yes)

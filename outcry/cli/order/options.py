@@ -32,18 +32,6 @@ def chosen_lifetime(lifetime: str | None) -> "Lifetime | None":
     return None if lifetime is None else Lifetime[lifetime.replace("-", "_").upper()]
 
 
-def one_lifetime(lifetime: str | None, **flags: bool) -> str:
-    """The value of --lifetime, or of the flag that earlier releases had for it; default: gtc.
-
-    Errors: BadParameter if they differ.
-    """
-    given = {name.replace("_", "-") for name, is_set in flags.items() if is_set}
-    chosen, *others = sorted(given | {lifetime} if lifetime else given) or ["gtc"]
-    if others:
-        raise typer.BadParameter(f"{chosen} excludes {others[0]}; give only one --lifetime")
-    return chosen
-
-
 def chosen_self_trade(mode: str) -> "SelfTrade":
     """The SDK's value for the option."""
     from outcry.exchange.types.actions import SelfTrade
@@ -86,7 +74,6 @@ RestingLifetimeOption = Annotated[
         help="Good till cancelled, or post-only: refused if it would trade at once; default: gtc.",
     ),
 ]
-PostOnlyFlag = Annotated[bool, typer.Option("--post-only", hidden=True)]
 SelfTradeOption = Annotated[
     Literal["cancel-resting", "cancel-incoming", "cancel-both", "cancel-incoming-owner"],
     typer.Option("--self-trade", help="Order to cancel if this one would trade with your own."),

@@ -37,7 +37,6 @@ class IntentOptions(RoutingOptions):
             help="Worst price to accept, in the unit of the quote's price.",
         ),
     ] = None
-    limit_price: Annotated[str | None, Option(hidden=True)] = None  # the least GET for one GIVE
     within: Annotated[
         str, Option(metavar="DURATION", help="Time for the whole swap; nothing trades after it.")
     ] = "10m"
@@ -74,7 +73,6 @@ class IntentOptions(RoutingOptions):
             get,
             exact_output=self.exact_output,
             slippage_percent=self.slippage,
-            limit_price=self.limit_price,
             within_s=ceil(span(self.within)),
             strategy=self.strategy,
             slices=self.slices,

@@ -27,8 +27,6 @@ async def completed(
     """
     sell, buy = routing.tokens.find(intent.sell), routing.tokens.find(intent.buy)
     if price is not None:
-        if intent.limit_price is not None:
-            raise typer.BadParameter("the swap has two limits; give only --price")
         is_buy, decimals = is_purchase(routing.tokens, sell, buy), buy.decimals + RATE_DECIMALS
         limit = Fraction(amounts.number(price, "price", (sell if is_buy else buy).symbol))
         rate = ceil((1 / limit if is_buy else limit) * 10**decimals)

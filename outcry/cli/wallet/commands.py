@@ -78,7 +78,6 @@ _FromOption = Annotated[
     str | None,
     typer.Option(
         "--from-chain",
-        "--from",
         metavar="CHAIN",
         help="Deposit from another chain, such as solana, by a solver.",
     ),

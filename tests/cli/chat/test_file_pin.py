@@ -44,7 +44,7 @@ def test_a_file_is_pinned_under_the_cid_that_nodes_give_it(outcry, kubo, tmp_pat
 @needs_kubo
 def test_a_file_of_the_network_is_pinned_by_its_cid(trade, make_wallet, kubo, monkeypatch):
     alice = ("--wallet", make_wallet("alice"))
-    trade("wallet", "deposit", "USD", "1", *alice)
+    trade("wallet", "deposit", "1", "USD", *alice)
     content = write(Path("notes"), 600_000, seed=1).read_bytes()
     cid = trade("file", "put", "notes", *alice, "--json")["cid"]
     monkeypatch.setenv("OUTCRY_IPFS", kubo)

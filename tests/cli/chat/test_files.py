@@ -16,7 +16,7 @@ def test_a_file_is_shared_in_a_room(
     network: SingleNode, trade: Callable[..., Any], make_wallet: Callable[[str], str]
 ) -> None:
     alice = ("--wallet", make_wallet("alice"))
-    trade("wallet", "deposit", "USD", "1", *alice)
+    trade("wallet", "deposit", "1", "USD", *alice)
     Path("notes.txt").write_text("buy low")
 
     kept = trade("file", "put", "notes.txt", "--name", "plan", *alice, "--json")
@@ -31,9 +31,9 @@ def test_a_file_is_shared_in_a_room(
 
     trade("chat", "say", "BTC-USD", f"see /ipfs/{cid}", *alice)
     assert f"outcry file get {cid}" in trade("chat", "history", "BTC-USD").out
-    assert trade("file", "get", cid, "--to", "got", "--json")["size"] == 7
+    assert trade("file", "get", cid, "--output", "got", "--json")["size"] == 7
     assert Path("got").read_text() == "buy low"
-    assert "exists" in trade("file", "get", cid, "--to", "got", code=2).err
+    assert "exists" in trade("file", "get", cid, "--output", "got", code=2).err
     assert "CID" in trade("file", "get", "nothing", code=2).err
 
     assert "2 of accounts" in trade("storage", "stat", "--config", str(network.config)).out
@@ -47,7 +47,7 @@ def test_validators_keep_a_file_for_longer_each_time_it_is_asked_for(
     network: SingleNode, trade: Callable[..., Any], make_wallet: Callable[[str], str]
 ) -> None:
     alice = ("--wallet", make_wallet("alice"))
-    trade("wallet", "deposit", "USD", "1", *alice)
+    trade("wallet", "deposit", "1", "USD", *alice)
     Path("plan.txt").write_text("hold")
 
     put = ("file", "put", "plan.txt", "--lease", "30d", *alice)

@@ -32,7 +32,7 @@ def bob(trade: Do, make_wallet: Callable[[str], str]) -> tuple[str, str]:
 def somebody(trade: Do, make_wallet: Callable[[str], str], name: str) -> tuple[str, str]:
     """The options that make somebody act, who has a name and an account."""
     options = ("--wallet", make_wallet(name))
-    trade("wallet", "deposit", "USD", "1", *options)
+    trade("wallet", "deposit", "1", "USD", *options)
     return options
 
 
@@ -148,6 +148,6 @@ def test_a_talk_with_one_account_in_the_terminal(
 
     words = trio.run(talk).split()
     assert words[1] == "--key"
-    trade("file", "get", *words, "--to", "got")
+    trade("file", "get", *words, "--output", "got")
     assert Path("got").read_text() == "buy low"
     assert "hex digits" in trade("file", "get", words[0], "--key", "0x12", code=2).err

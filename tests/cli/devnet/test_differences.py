@@ -83,9 +83,7 @@ def test_the_settings_of_nodes_differ_only_as_listed(outcry, monkeypatch):
     state = creation.create(layout, Plan(validators=1, gateways=1, traders=0), "")
     creation.make_node(layout, state)
     for node in state.nodes:
-        outcry(
-            "init", "--name", node.name, "--role", node.role, "--directory", node.name, "--light"
-        )
+        outcry("init", "--name", node.name, "--role", node.role, "--dir", node.name, "--light")
         own = settings(layout.node(node.name) / "config.toml")
         found |= differences(own, settings(f"{node.name}/node.toml"))
     assert found == listed("Node settings")
@@ -136,7 +134,7 @@ def test_the_genesis_and_the_vault_differ_only_as_listed(outcry, tmp_path):
         Path("v0.json").write_bytes(msgspec.json.encode(document.render(founder)))
         accounts = {"fee_account": devnet.exchange.fee_account.hex(), "operator": founder.evm.hex()}
         Path("network.toml").write_text(NETWORK_FILE.format(**accounts))
-        done = outcry("settlement", "deploy", "network.toml", "--rpc", chain, "--yes")
+        done = outcry("settlement", "deploy", "network.toml", "--evm", chain, "--yes")
         assert done.code == 0, done.err
         real = load_genesis(Path("genesis.json"))
         times = [vault_times(chain, genesis) for genesis in (devnet, real)]

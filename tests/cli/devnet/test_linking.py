@@ -25,9 +25,9 @@ def test_it_observes_a_running_network(net, outcry, monkeypatch):
     monkeypatch.setenv("OUTCRY_NODE", net.urls[0])
     net.trader().save("outcry-wallet.json", "secret", light=True)
     observe = "devnet", "linking", "--node", net.urls[0]
-    assert outcry("private", "shield", "USD", "100").code == 0
+    assert outcry("private", "shield", "100", "USD").code == 0
     assert "no withdrawal yet" in outcry(*observe).out
 
-    assert outcry("private", "withdraw", "USD", "all", "0x" + "11" * 20, "--yes").code == 0
+    assert outcry("private", "withdraw", "all", "USD", "--to", "0x" + "11" * 20, "--yes").code == 0
     assert "an equal amount" in outcry(*observe, "--json", "found.json").out
     assert json.loads(Path("found.json").read_bytes())["rows"][0]["singled_out"] == 1

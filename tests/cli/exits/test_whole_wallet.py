@@ -102,7 +102,7 @@ def test_a_kit_and_the_wallets_key_take_out_everything_at_the_cost_shown(
     second = deploy_quorum(world.chain, plan, [0], tmp_path).state.number
     bench.send("mint", checksum_address(world.alice.address), 10**7, contract=bench.tokens[0])
     scene.deposit(second, "3")
-    assert outcry("exit-kit", "--directory", "kit").code == 0
+    assert outcry("exit-kit", "--dir", "kit").code == 0
     scene.end()
     shutil.rmtree(f"{WALLET}.states")
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "empty"))
@@ -127,7 +127,7 @@ def test_a_kits_snapshot_replaces_the_old_logs_of_a_state(scene, world, outcry, 
         return outcry("state", "exit", *place, "--snapshot", str(snapshot))
 
     monkeypatch.setattr(follower, "SNAPSHOT_DEPTH_BLOCKS", 0)
-    assert outcry("exit-kit", "--directory", "kit").code == 0
+    assert outcry("exit-kit", "--dir", "kit").code == 0
     scene.end()
     monkeypatch.delitem(history.EVENTS, history.OPENED.topic)  # as if that log had expired
     shutil.rmtree(f"{WALLET}.states")

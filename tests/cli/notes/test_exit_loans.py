@@ -264,7 +264,7 @@ def test_a_debt_in_the_coin_of_the_chain_comes_with_the_first_pledge(vault_of):
 def test_an_owner_without_money_pays_with_pledges_by_a_kit(vault_of, outcry, monkeypatch):
     vault, kit = vault_of().end(), ("--kit", "outcry-exit")
     assert outcry("exit-kit", "--wallet", "bob.json").code == 0
-    assert outcry("exit-kit", "--wallet", "lea.json", "--directory", "lea").code == 0
+    assert outcry("exit-kit", "--wallet", "lea.json", "--dir", "lea").code == 0
     assert "not stopped" in vault.run("bob", "exit-settle").out
     vault.bench.send("stop", 0)
     monkeypatch.delattr("outcry.settlement.rebuild.Rebuild.follow")
@@ -322,13 +322,13 @@ def test_nothing_is_paid_while_the_last_rollup_block_can_be_disputed(vault_of):
 
 @pytest.mark.parametrize("word", ["0", "-1", "1.5", "", "one"])
 def test_repay_takes_only_a_number_or_all(outcry, word):
-    done = outcry("exit", "--rpc", "http://127.0.0.1:9", "--vault", ELSEWHERE, "--repay", word)
+    done = outcry("exit", "--evm", "http://127.0.0.1:9", "--vault", ELSEWHERE, "--repay", word)
     assert (done.code, "--repay takes" in done.err) == (2, True)
 
 
 @pytest.mark.long
 def test_watch_keys_that_are_foreign_damaged_or_gone_are_refused(node, outcry):
-    command = "exit-settle", "--rpc", "http://127.0.0.1:9", "--vault", ELSEWHERE, *node
+    command = "exit-settle", "--evm", "http://127.0.0.1:9", "--vault", ELSEWHERE, *node
     save_keys(Path("keys.json"), create_keys(), "secret", scrypt_n=1 << 10)
     assert "a different node" in outcry(*command).err
     Path("data/watch.keys").write_bytes(b"damaged")

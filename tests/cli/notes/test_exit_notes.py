@@ -167,10 +167,10 @@ def test_a_kit_pays_accounts_by_its_program_and_notes_by_its_log(
     exchange, outcry, paid, evm, monkeypatch, tmp_path
 ):
     exchange.commit()
-    outcry("exit-kit", "--directory", "old")
+    outcry("exit-kit", "--dir", "old")
     exchange.log.entries.append(replace(exchange.log.entries[-1], units=0))
     exchange.end()
-    outcry("exit-kit", "--directory", "new")
+    outcry("exit-kit", "--dir", "new")
     program = [sys.executable, "-I", "-S", "old/exit.py", evm.url]
     told = subprocess.run(program, capture_output=True, text=True, timeout=60, check=True).stdout
     assert f"outcry exit --evm URL --vault {exchange.bench.deployment.vault}" in told

@@ -19,7 +19,7 @@ def test_shielding_unshielding_and_a_carriers_fee_have_lines(net, outcry, monkey
     wallet, first = net.trader(), net.entries
     wallet.save("outcry-wallet.json", "secret", light=True)
     assert exported(wallet.address) == []
-    for words in ("shield USD 100", "withdraw USD 30 me --yes"):
+    for words in ("shield 100 USD", "withdraw 30 USD --to me --yes"):
         assert outcry("private", *words.split()).code == 0
     assert exported(wallet.address) == [
         ["unshielding", "30", "", "", f"pool entry {first + 1}"],

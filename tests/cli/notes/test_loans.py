@@ -114,25 +114,25 @@ def refused(run, words, fault, *parts):
 
 
 REFUSED_WITH_ONE_ETHER = (
-    ("add XOM 1", "E461", "BTC, ETH"),
-    ("add ETH 5", "E190", "ETH"),
-    ("add ETH 1 --position 2", NoSuchPosition, "no position 2"),
+    ("add 1 XOM", "E461", "BTC, ETH"),
+    ("add 5 ETH", "E190", "ETH"),
+    ("add 1 ETH --position 2", NoSuchPosition, "no position 2"),
     ("borrow 2100", NotCovered, "at most 2080 USD"),
     ("borrow all", AmountUnfit, "name its amount"),
     ("borrow 1,500", "E460", "two numbers"),
     ("repay 1", AmountUnfit, "owes nothing"),
-    ("take-out BTC all", AmountUnfit, "holds no BTC"),
-    ("take-out ETH 1.1", AmountUnfit, "holds 1 ETH"),
+    ("take-out all BTC", AmountUnfit, "holds no BTC"),
+    ("take-out 1.1 ETH", AmountUnfit, "holds 1 ETH"),
     ("bid ETH 100 --discount 100", "E460", "too large"),
     ("bid ETH 1 --discount 0", "E144", "bid 10 USD or more"),
 )
 
 
 def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypatch):
-    run("private shield ETH 3")
+    run("private shield 3 ETH")
     refused(run, "loan open", NotOpened, "nobody has lent")
     refused(run, "lend redeem all", AmountUnfit, "lent nothing")
-    run("private shield USD 12000")
+    run("private shield 12000 USD")
     refused(run, "lend 0.5", AmountUnfit, "first lender")
     assert [run(f"lend {words} --json")["amount"] for words in ("3000", "add 3000", "3000")] == [
         "3000"
@@ -142,7 +142,7 @@ def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypa
     assert run("loan open --json")["position"] == 1
     refused(run, "loan borrow 10", NotCovered, "is empty")
     refused(run, "lend 0.001", AmountUnfit, "would cost")
-    assert run("loan add eth 1 --json")["position"]["borrowable"] == "2080"
+    assert run("loan add 1 eth --json")["position"]["borrowable"] == "2080"
     for words, fault, part in REFUSED_WITH_ONE_ETHER:
         refused(run, f"loan {words}", fault, part)
 
@@ -154,7 +154,7 @@ def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypa
         True,
     )
     assert float(again["position"]["debt"]) == pytest.approx(1_700)
-    refused(run, "loan take-out ETH 0.5", NotCovered, "take out at most 0.18")
+    refused(run, "loan take-out 0.5 ETH", NotCovered, "take out at most 0.18")
     refused(run, "lend redeem all", "E136", "not lent out")
 
     run("loan bid ETH 5000 --discount 2%")
@@ -173,10 +173,10 @@ def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypa
         check_shape(cluster, path)
     assert run("loan rounds --before 1 --json")["rounds"] == []
 
-    run("loan add ETH 1")
+    run("loan add 1 ETH")
     run("loan borrow 500")
     assert run("loan repay all --json")["position"]["debt"] == "0"
-    assert run("loan take-out ETH all --json")["position"]["pledges"] == {}
+    assert run("loan take-out all ETH --json")["position"]["pledges"] == {}
     run("loan unbid ETH")
     assert run("loan liquidate --json") == {"liquidated": 0}
     assert "SHARES" in run("private balance").out

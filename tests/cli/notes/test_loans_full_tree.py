@@ -47,12 +47,12 @@ def quote_once_without_surcharge(monkeypatch):
 
 @pytest.mark.full
 def test_a_surcharge_is_shown_and_paid_up_to_what_the_borrower_allows(cluster, run, monkeypatch):
-    for words in "private shield ETH 3", "private shield USD 200", "lend 100", "loan open":
+    for words in "private shield 3 ETH", "private shield 200 USD", "lend 100", "loan open":
         run(words)
-    usual = Decimal(run("loan add ETH 1 --json")["fees"]) / 2  # the carrier asks as much again
+    usual = Decimal(run("loan add 1 ETH --json")["fees"]) / 2  # the carrier asks as much again
 
     def fees(options=""):
-        return Decimal(run(f"loan take-out ETH 0.1 --json {options}")["fees"]) / usual
+        return Decimal(run(f"loan take-out 0.1 ETH --json {options}")["fees"]) / usual
 
     assert fees() == 1 + 1
     for times in 2, 4:  # the first proof offers less than the carrier asks, then the network
@@ -64,7 +64,7 @@ def test_a_surcharge_is_shown_and_paid_up_to_what_the_borrower_allows(cluster, r
     assert told == [1, 15]
     extra = f"{ether['take_out_surcharge']} ETH"
     assert f"to take out ETH costs {extra} more" in run("lend status").err
-    refused(run, "loan take-out ETH 0.1", CarrierTooDear, f"surcharge of {extra}", "--max-fee")
+    refused(run, "loan take-out 0.1 ETH", CarrierTooDear, f"surcharge of {extra}", "--max-fee")
     assert fees(f"--max-fee {17 * usual:f}") == 16 + 1
-    assert Decimal(run("loan add ETH 1 --json")["fees"]) / usual == 2 + 1
+    assert Decimal(run("loan add 1 ETH --json")["fees"]) / usual == 2 + 1
     check_shape(cluster, "/v1/loans")

@@ -68,8 +68,8 @@ def _borrower(run, wallets, monkeypatch):
     """Use the wallet of one who has also lent enough for all loans."""
     monkeypatch.setenv("OUTCRY_WALLET", wallets[0])
     if not yours(run):
-        run("private shield ETH 5")
-        run("private shield USD 9000")
+        run("private shield 5 ETH")
+        run("private shield 9000 USD")
         run("lend 8000")
 
 
@@ -77,7 +77,7 @@ def _borrower(run, wallets, monkeypatch):
 def mine(_borrower, run):
     """The option that names a new position with 1 ETH."""
     option = f"--position {run('loan open --json')['position']}"
-    run(f"loan add ETH 1 {option}")
+    run(f"loan add 1 ETH {option}")
     return option
 
 
@@ -87,7 +87,7 @@ def _lender(_borrower, run, wallets, monkeypatch):
     monkeypatch.setenv("OUTCRY_WALLET", wallets[1])
     if yours(run) > 1:
         run("lend redeem all")
-    run("private shield USD 1000")
+    run("private shield 1000 USD")
 
 
 def yours(run):
@@ -148,7 +148,7 @@ def test_a_proof_that_is_refused_and_executed_later_borrows_once(mine, run, monk
 
 def test_a_loan_is_finished_and_told_alone_whatever_came_in_between(mine, run, monkeypatch):
     stop_after_a_proof(run, monkeypatch, f"loan borrow 700 {mine}")
-    run(f"loan add ETH 0.1 {mine}")
+    run(f"loan add 0.1 ETH {mine}")
     refused(run, f"loan borrow 9000 {mine}", NotCovered)
     run("lend 50")
     told = run(f"loan borrow 700 {mine} --json")
@@ -165,11 +165,11 @@ def test_a_finished_loan_is_told_with_its_own_position(mine, run, monkeypatch):
 
 
 def test_all_is_counted_anew_while_nothing_of_it_is_done(mine, run, monkeypatch):
-    stop_before_a_proof(run, monkeypatch, f"loan add ETH all {mine}")
-    run("private shield ETH 1")
-    run(f"loan add ETH all {mine}")
+    stop_before_a_proof(run, monkeypatch, f"loan add all ETH {mine}")
+    run("private shield 1 ETH")
+    run(f"loan add all ETH {mine}")
     assert "ETH" not in run("private balance").out
-    run(f"loan take-out ETH all {mine}")
+    run(f"loan take-out all ETH {mine}")
 
 
 @pytest.mark.usefixtures("_lender")
@@ -211,13 +211,13 @@ def test_an_opening_says_that_its_fee_is_lacking(run):
 def test_an_unusable_record_stops_each_private_command(mine, run, wallets, monkeypatch):
     folder = f"{wallets[0]}.under-way"
     for words in (
-        f"loan add ETH 0.1 {mine}",
+        f"loan add 0.1 ETH {mine}",
         f"loan borrow 100 {mine}",
         f"loan repay 100 {mine}",
-        f"loan take-out ETH 0.1 {mine}",
+        f"loan take-out 0.1 ETH {mine}",
         "lend 100",
         "lend redeem 10",
-        "private withdraw USD 10 me --yes",
+        "private withdraw 10 USD --to me --yes",
     ):
         with full_disk(folder):
             assert "E571" in run(words, code=1).err

@@ -51,10 +51,10 @@ def test_a_move_names_the_commands_that_free_shares_and_pledges(networks, outcry
     old.bank.fund(trader, 10**9)
     with Deployer(old.bank.url, dev_key(0)) as deployer:
         deployer.mint(old.bank.deployment, 0, node.account, 10**9)
-    run("wallet deposit USD 100 --wallet node.json")
-    for words in ("wallet deposit USD 300", "wallet deposit BTC 3", "private shield USD 200"):
+    run("wallet deposit 100 USD --wallet node.json")
+    for words in ("wallet deposit 300 USD", "wallet deposit 3 BTC", "private shield 200 USD"):
         run(words)
-    for words in ("private shield BTC 2", "lend 101", "loan open", "loan add BTC 1"):
+    for words in ("private shield 2 BTC", "lend 101", "loan open", "loan add 1 BTC"):
         run(words)
     assert keeper_from(kept_at(load_config(old.config)), keys).account == node.account
 
@@ -66,7 +66,7 @@ def test_a_move_names_the_commands_that_free_shares_and_pledges(networks, outcry
     assert staying[1]["what"] == "position 1 holds 1 BTC"
     for command in (command for one in staying for command in one["commands"]):
         run(command.removeprefix("outcry "))
-    run("private withdraw BTC all me --yes")
+    run("private withdraw all BTC --to me --yes")
     told = run("move --yes --json")
     assert (told["staying"], [part["token"] for part in told["moved"]]) == ([], ["BTC"])
 

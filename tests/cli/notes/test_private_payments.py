@@ -40,7 +40,7 @@ def private(net, outcry, monkeypatch):
         assert done.code == code, done.err + done.out
         return json.loads(done.out) if "--json" in words and not code else done
 
-    assert "100 USD shielded" in run("shield usd 100").out
+    assert "100 USD shielded" in run("shield 100 usd").out
     run.wallet = wallet
     run.bob = run("receive --wallet bob.json").out.strip()
     return run
@@ -49,7 +49,7 @@ def private(net, outcry, monkeypatch):
 @pytest.mark.long
 def test_a_payment_is_made_seen_and_shown(private) -> None:
     Path("bob.txt").write_text(f"{private.bob}\r\n", encoding="utf-16")
-    paid = private("pay USD 12.5 bob.txt --json --memo", "[red]invoice\x1b\n17")
+    paid = private("pay 12.5 USD --to bob.txt --json --memo", "[red]invoice\x1b\n17")
     assert (paid["amount"], paid["fees"], paid["payee"]) == ("12.5", "0.02", private.bob)
     assert private("balance --json") == {
         "tokens": [{"token": "USD", "amount": "87.48", "notes": 1}]
@@ -77,14 +77,14 @@ def test_a_payment_is_made_seen_and_shown(private) -> None:
 
 
 def test_a_withdrawal_tells_its_habits_and_asks(net, private, monkeypatch) -> None:
-    refused = private("withdraw USD all me", code=2)
+    refused = private("withdraw all USD --to me", code=2)
     assert all(part in refused.err for part in ("points to you", "warning:", "instead:", "--yes"))
 
     answers = ["n", "y"]
     monkeypatch.setattr(f"{typer.prompt.__module__}.visible_prompt_func", lambda *_: answers.pop(0))
     monkeypatch.setattr(sys, "stdin", SimpleNamespace(isatty=lambda: True))
-    assert "Withdraw 99.98 USD?" in private("withdraw USD all me", code=1).err
-    told = private(f"withdraw USD 10 {STRANGER} --json")
+    assert "Withdraw 99.98 USD?" in private("withdraw all USD --to me", code=1).err
+    told = private(f"withdraw 10 USD --to {STRANGER} --json")
     assert (told["account"], told["habits"], answers) == (STRANGER, ["at_once"], [])
     assert net.free(b"s" * 20) == 10 * USD
 
@@ -104,8 +104,8 @@ def test_an_interrupted_payment_is_finished_by_the_same_command(private, monkeyp
 
     with monkeypatch.context() as patched:
         patched.setattr(NodeRelayer, "carry", interrupted)
-        assert "the same command" in private(f"pay USD 1 {private.bob}", code=130).err
-    assert "nothing was sent a second time" in private(f"pay USD 1 {private.bob}").out
+        assert "the same command" in private(f"pay 1 USD --to {private.bob}", code=130).err
+    assert "nothing was sent a second time" in private(f"pay 1 USD --to {private.bob}").out
     assert private("balance --json --wallet bob.json")["tokens"][0]["amount"] == "1"
 
 
@@ -114,7 +114,7 @@ def test_a_payee_waits_for_the_next_payment(net, private, monkeypatch) -> None:
         with Viewer.connect(net.urls) as viewer:
             viewer.notes.wallet(private.wallet).pay("USD", "2", private.bob, memo="the new one")
 
-    private(f"pay USD 1 {private.bob}")
+    private(f"pay 1 USD --to {private.bob}")
     lies = [replace(net.pool.view(), entries=0)]  # as if the old payment were still to come
     net.nodes[0].pool.view = lambda: lies.pop() if lies else net.pool.view()
     with ThreadPoolExecutor(1) as payer:
@@ -133,7 +133,7 @@ def test_a_payee_goes_on_waiting_while_no_node_answers(private, monkeypatch) -> 
     async def from_the_start(wallet, **_since):
         return await wait_received(wallet, after=-1)
 
-    private(f"pay USD 1 {private.bob}")
+    private(f"pay 1 USD --to {private.bob}")
     wait_received = ShieldedWallet.wait_received
     monkeypatch.setattr(ShieldedWallet, "wait_received", fail_once)
     assert "received 1 USD" in private("receive --wait --wallet bob.json").out
@@ -144,13 +144,13 @@ def test_shielding_warns_without_the_proving_keys(net, private, monkeypatch, tmp
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     monkeypatch.setattr(keys, "development_keys", lambda: None)
     monkeypatch.setattr(keys, "kept_keys", lambda _: None)
-    assert "proving keys" in private("shield USD 1").err
+    assert "proving keys" in private("shield 1 USD").err
     assert net.entries == entries + 1, "released scripts shield also if no node has them"
-    assert "proving keys" not in private("shield USD 1 --keys", str(file)).err
+    assert "proving keys" not in private("shield 1 USD --keys", str(file)).err
 
 
 def test_the_phrase_alone_finds_notes_and_history(private, outcry, monkeypatch, tmp_path) -> None:
-    private(f"pay USD 1 {private.bob} --through-account --memo rent")
+    private(f"pay 1 USD --to {private.bob} --through-account --memo rent")
     before = private("history --json")
     phrase = outcry("wallet", "phrase", "--yes").out
     monkeypatch.setattr(cache, "cache_folder", lambda: tmp_path / "another machine")
@@ -162,15 +162,15 @@ def test_the_phrase_alone_finds_notes_and_history(private, outcry, monkeypatch, 
 def test_wrong_use_says_what_to_do(private) -> None:
     viewing_key = private("viewing-key --yes").out.strip()
     for words, code, told in [
-        (f"pay USD 1 {STRANGER}", 2, "outcry private receive"),
-        ("pay USD 1 bob", 2, "begins with outcry_"),
-        ("pay USD 1 nowhere.txt", 2, "nowhere.txt cannot be read"),
-        (f"pay USD 1 {private.bob[:-1]}", 2, "a sign is wrong or missing"),
-        (f"pay USD 1 {viewing_key}", 2, "this is a viewing key"),
-        (f"pay USD 1 {private.bob} --memo {'x' * 61}", 2, "shorten the memo"),
-        (f"pay USD 100 {private.bob}", 1, "99.98 USD can be sent"),
-        (f"withdraw USD 1 {private.bob}", 2, "outcry private pay"),
-        ("shield USD 9999999", 1, "it needs 9999999.01 USD"),
+        (f"pay 1 USD --to {STRANGER}", 2, "outcry private receive"),
+        ("pay 1 USD --to bob", 2, "begins with outcry_"),
+        ("pay 1 USD --to nowhere.txt", 2, "nowhere.txt cannot be read"),
+        (f"pay 1 USD --to {private.bob[:-1]}", 2, "a sign is wrong or missing"),
+        (f"pay 1 USD --to {viewing_key}", 2, "this is a viewing key"),
+        (f"pay 1 USD --to {private.bob} --memo {'x' * 61}", 2, "shorten the memo"),
+        (f"pay 100 USD --to {private.bob}", 1, "99.98 USD can be sent"),
+        (f"withdraw 1 USD --to {private.bob}", 2, "outcry private pay"),
+        ("shield 9999999 USD", 1, "it needs 9999999.01 USD"),
         ("association show 0 nowhere.txt", 2, "cannot be read"),
     ]:
         refused = private(words, code=code).err
@@ -179,7 +179,7 @@ def test_wrong_use_says_what_to_do(private) -> None:
 
 
 def test_all_is_shielded_but_the_fee(net, private) -> None:
-    private("shield USD all")
+    private("shield all USD")
     assert net.free(private.wallet.account) == 0
     usd = private("pool --json")["tokens"][0]
     assert (usd["network_fee"], usd["payment_fee"]) == ("0.01", "0.02")
@@ -201,4 +201,4 @@ def test_a_terminal_shows_the_stage_and_its_progress(monkeypatch, capsys) -> Non
 def test_a_shielding_names_the_backup_of_an_imported_key(private) -> None:
     private.wallet.spending = bytes(31) + b"\7"
     private.wallet.save("page.json", "secret", light=True)
-    assert "keep its file" in private("shield USD 1 --wallet page.json").err
+    assert "keep its file" in private("shield 1 USD --wallet page.json").err

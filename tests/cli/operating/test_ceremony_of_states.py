@@ -135,7 +135,7 @@ def test_a_contributor_finds_its_contribution_in_deployed_keys(ceremony, outcry,
         done = outcry("state", "deploy", *options.split(), "--yes", "--json")
         assert done.code == 0, done.err
         address = json.loads(done.out)["contract"]
-        asked = "verify", "--contract", address, "--rpc", url, "--contributor"
+        asked = "verify", "--contract", address, "--evm", url, "--contributor"
         assert ceremony(*asked, checksum_address(BOB.address), "--json")["contract"] == address
         assert "E152" in ceremony(*asked, checksum_address(EVE.address), code=1).err
         ceremony("join", "--wallet", "eve")
@@ -153,7 +153,7 @@ def test_a_first_deposit_needs_the_verified_ceremony(ceremony, outcry, tmp_path)
         Wallet.from_hex(dev_key(0).hex()).save("trader", "secret", light=True)
         place = "--contract", checksum_address(world.deployment.address()), "--evm", world.url
         options = f"--state {world.state.number} --wallet trader --exit-key {FOLDER}/exit.key"
-        deposit = "state", "deposit", "USD", "1", *place, *options.split()
+        deposit = "state", "deposit", "1", "USD", *place, *options.split()
         ceremony("verify", *place, "--contributor", checksum_address(EVE.address), code=1)
         refused = outcry(*deposit)
         assert CeremonyUnverified.code in refused.err

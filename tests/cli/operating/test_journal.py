@@ -123,7 +123,9 @@ def show(outcry: Outcry, validator: Validator) -> dict[str, Any]:
 
 
 def export(outcry: Outcry, validator: Validator, *words: str) -> Any:
-    return outcry("journal", "export", "--config", str(validator.config), "--to", "moved", *words)
+    return outcry(
+        "journal", "export", "--config", str(validator.config), "--output", "moved", *words
+    )
 
 
 def take(outcry: Outcry, validator: Validator, *words: str) -> Any:
@@ -208,7 +210,7 @@ def test_a_validator_does_not_start_on_another_keys_journal(
     assert done.code == Exit.WRONG_USE
     assert "error E610: " in done.err
     assert "Traceback" not in done.err
-    for words in (["show"], ["export", "--to", "moved"]):
+    for words in (["show"], ["export", "--output", "moved"]):
         done = outcry("journal", *words, "--config", str(new.config))
         assert (done.code, done.err[:11]) == (1, "error E610:"), done.err
     assert not (new.config.parent.parent / "moved").exists()
@@ -256,7 +258,7 @@ def test_a_running_node_keeps_its_journal(outcry: Outcry, old: Validator, new: V
     running = new.journal()
     for done in (
         outcry("journal", "show", "--config", str(new.config)),
-        outcry("journal", "export", "--config", str(new.config), "--to", "other"),
+        outcry("journal", "export", "--config", str(new.config), "--output", "other"),
         outcry("journal", "resume", "--config", str(new.config), "--copy-never-started"),
         take(outcry, new),
     ):

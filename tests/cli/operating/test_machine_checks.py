@@ -17,7 +17,7 @@ from outcry.primitives import compiled
 
 @pytest.fixture
 def config(outcry, tmp_path: Path) -> Config:
-    done = outcry("init", "--name", "alice", "--directory", str(tmp_path), "--light")
+    done = outcry("init", "--name", "alice", "--dir", str(tmp_path), "--light")
     assert done.code == 0, done.err
     return load_config(tmp_path / "node.toml")
 

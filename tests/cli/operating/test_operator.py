@@ -44,7 +44,7 @@ Outcry = Callable[..., Any]
 def node(outcry: Outcry, tmp_path: Path) -> Path:
     """The configuration of a validator whose network consists of itself."""
     ports = [f"127.0.0.1:{reserve_port()}" for _ in range(2)]
-    words = ["--name", "alice", "--directory", "alice", "--light", "--evm", "http://127.0.0.1:9"]
+    words = ["--name", "alice", "--dir", "alice", "--light", "--evm", "http://127.0.0.1:9"]
     done = outcry("init", *words, "--p2p", ports[0], "--api", ports[1])
     assert done.code == 0, done.err
     validator = document.parse(ValidatorGenesis, json.loads(done.out))
@@ -85,9 +85,9 @@ def test_init_writes_what_a_node_reads(node: Path) -> None:
 def test_init_names_an_ipfs_daemon(outcry: Outcry, node: Path, tmp_path: Path) -> None:
     assert load_config(node).storage.ipfs == "embedded"
     words = ["--name", "bob", "--light", "--ipfs"]
-    assert outcry("init", *words, "http://127.0.0.1:5001", "--directory", "bob").code == 0
+    assert outcry("init", *words, "http://127.0.0.1:5001", "--dir", "bob").code == 0
     assert load_config(tmp_path / "bob" / "node.toml").storage.ipfs == "http://127.0.0.1:5001"
-    assert outcry("init", *words, "127.0.0.1:5001", "--directory", "carol").code == 2
+    assert outcry("init", *words, "127.0.0.1:5001", "--dir", "carol").code == 2
 
 
 def test_a_new_node_asks_each_of_the_endpoints_that_commands_use(
@@ -98,7 +98,7 @@ def test_a_new_node_asks_each_of_the_endpoints_that_commands_use(
     endpoints = load_config(tmp_path / "node.toml").evm.endpoints
     assert endpoints == ["http://127.0.0.1:9/KEY", "http://127.0.0.1:19"]
     many = ",".join(["http://127.0.0.1:9"] * 9)
-    assert outcry("init", "--name", "carol", "--directory", "carol", "--evm", many).code == 2
+    assert outcry("init", "--name", "carol", "--dir", "carol", "--evm", many).code == 2
 
 
 @pytest.mark.process
@@ -116,7 +116,7 @@ def test_a_gateway_takes_genesis_and_peers_from_a_network(
 
 def test_init_recognizes_the_files_of_an_interrupted_run(outcry: Outcry, node: Path) -> None:
     node.unlink()
-    done = outcry("init", "--name", "alice", "--directory", "alice", "--light")
+    done = outcry("init", "--name", "alice", "--dir", "alice", "--light")
     assert "E467" in done.err
     assert "if an earlier run was interrupted, move keys.json away" in done.err
 
@@ -128,7 +128,7 @@ def test_init_refuses_one_port_for_peers_and_the_api(outcry: Outcry) -> None:
 
 def test_init_never_overwrites(outcry: Outcry, node: Path) -> None:
     before = node.read_bytes()
-    done = outcry("init", "--name", "bob", "--directory", "alice", "--light")
+    done = outcry("init", "--name", "bob", "--dir", "alice", "--light")
     assert done.code == 1
     assert done.err.startswith("error E467: ")
     assert node.read_bytes() == before
@@ -174,7 +174,7 @@ def test_a_wrong_passphrase_is_found(
 def test_another_validators_keystore_is_found(outcry: Outcry, node: Path) -> None:
     (node.parent / "keys.json").unlink()
     (node.parent / "node.toml").rename(node.parent / "kept.toml")
-    assert outcry("init", "--name", "bob", "--directory", "alice", "--light").code == 0
+    assert outcry("init", "--name", "bob", "--dir", "alice", "--light").code == 0
     told = examine(outcry, node.parent / "kept.toml")
     assert states(told, "keystore") == {"fail"}
 
@@ -219,7 +219,7 @@ def test_a_journal_that_watches_is_said_to(outcry: Outcry, node: Path) -> None:
 
 def test_a_sealed_journal_is_a_failure_with_a_way_on(outcry: Outcry, node: Path) -> None:
     journal_of(node).close()
-    done = outcry("journal", "export", "--config", str(node), "--to", "alice.moved")
+    done = outcry("journal", "export", "--config", str(node), "--output", "alice.moved")
     assert done.code == 0, done.err
     told = examine(outcry, node)
     assert states(told, "journal") == {"fail"}
@@ -250,7 +250,7 @@ def test_a_running_node_explains_its_ports(outcry: Outcry, node: Path) -> None:
 def gateway(network: SingleNode, outcry: Outcry, tmp_path: Path) -> Iterator[Path]:
     """The configuration of a gateway, and of its process, of a network that runs."""
     ports = [f"127.0.0.1:{reserve_port()}" for _ in range(2)]
-    words = ["--name", "gate", "--role", "gateway", "--directory", "gate", "--light"]
+    words = ["--name", "gate", "--role", "gateway", "--dir", "gate", "--light"]
     done = outcry("init", *words, "--evm", network.bank.url, "--p2p", ports[0], "--api", ports[1])
     assert done.code == 0, done.err
     (tmp_path / "gate" / "genesis.json").write_bytes(

@@ -54,7 +54,7 @@ def founders(outcry, chain, ports, monkeypatch):
     apis = dict(zip(NAMES, ports[len(NAMES) :], strict=True))
     for name, port in zip(NAMES, ports, strict=False):
         listen = ["--p2p", f"127.0.0.1:{port}", "--api", f"127.0.0.1:{apis[name]}"]
-        done = outcry("init", "--name", name, "--directory", name, "--light", *listen)
+        done = outcry("init", "--name", name, "--dir", name, "--light", *listen)
         Path(f"{name}.json").write_text(done.out)
         made = outcry("wallet", "new", "--light", "--wallet", f"{name}-wallet.json", "--json")
         text += f'[[founders]]\nkeys = "{name}.json"\nstake = 10000\n'
@@ -67,7 +67,7 @@ def founders(outcry, chain, ports, monkeypatch):
 
 
 DEPLOY = ("settlement", "deploy", "network.toml", "--wallet", "payer.json", "--gas-money", "0.5")
-STAKE = ("wallet", "deposit", "XOM", "12000", "--wallet", "ann-wallet.json")
+STAKE = ("wallet", "deposit", "12000", "XOM", "--wallet", "ann-wallet.json")
 
 
 def states(told):

@@ -58,7 +58,7 @@ def test_a_validator_joins_rotates_and_leaves_with_a_cold_wallet(told, network, 
     assert written["fingerprint"] in joined.err
     assert joined.out.endswith(": voting\n")
 
-    request(told, "rotation", "--light", "--out", "lost.json")
+    request(told, "rotation", "--light", "--output", "lost.json")
     Path("cora/keys.next.json").unlink()
     written = request(told, "rotation", "--light")
     assert request(told, "rotation")["consensus"] == written["consensus"]
@@ -137,7 +137,7 @@ def test_a_request_expires(told, unsent):
 
 @pytest.mark.usefixtures("unsent")
 def test_a_request_never_overwrites_another_kind_of_file(told):
-    assert "E467" in request(told, "join", "--elsewhere", "--out", "keys.json", code=1).err
+    assert "E467" in request(told, "join", "--elsewhere", "--output", "keys.json", code=1).err
     assert load_keys(Path("cora/keys.json"), "secret")
 
 

@@ -47,14 +47,14 @@ def test_anything_but_a_signed_file_is_refused_by_its_name(outcry, make):
 
 def test_signing_overwrites_no_other_file(outcry):
     Path("keys.json").write_text("{}")
-    assert outcry(*SIGN, "--block", to_text(BLOCK), "--to", "keys.json", "--yes").code == 2
+    assert outcry(*SIGN, "--block", to_text(BLOCK), "--output", "keys.json", "--yes").code == 2
     assert Path("keys.json").read_text() == "{}"
 
 
 @pytest.mark.parametrize(
     ("words", "named"),
     [
-        ((*SIGN, "--block", "0x12", "--to", "a.restart"), "--block"),
+        ((*SIGN, "--block", "0x12", "--output", "a.restart"), "--block"),
         (("restart", "plan", "--config", "node.toml", "--valid", "2d"), "--valid"),
         (("restart", "begin", "--config", "node.toml", *map(str, range(65))), "64 files"),
     ],

@@ -32,7 +32,7 @@ def validator(tmp_path, keys):
 def split(outcry, validator, *words, address="127.0.0.1:9100"):
     config = "--config", str(validator.config)
     return outcry(
-        "signer", "split", *config, "--to", "safe", "--address", address, "--light", *words
+        "signer", "split", *config, "--output", "safe", "--address", address, "--light", *words
     )
 
 

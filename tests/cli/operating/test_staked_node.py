@@ -36,12 +36,12 @@ def test_who_joins_by_mistake_leaves_before_the_election_and_is_told_when_the_st
 ) -> None:
     trade("wallet", "new", "--light")
     network.bank.fund(Wallet.load("outcry-wallet.json", "secret"), 10**9)
-    words = ["--name", "bob", "--directory", "bob", "--light", "--evm", network.bank.url]
+    words = ["--name", "bob", "--dir", "bob", "--light", "--evm", network.bank.url]
     trade("validator", "init", *words, "--network", network.url, "--p2p", "127.0.0.1:4123")
     assert Path("bob/genesis.json").exists()
     join = ["validator", "join", "--config", "bob/node.toml", "--elsewhere", "--stake"]
     assert "E108" in trade(*join, "2", code=1).err
-    trade("wallet", "deposit", "BTC", "3")
+    trade("wallet", "deposit", "3", "BTC")
     assert "E223" in trade(*join, "0.5", code=1).err
     assert "E105" in trade(*join, "300", code=1).err
     done = trade(*join, "2", "--json")

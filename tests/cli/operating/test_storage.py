@@ -240,7 +240,7 @@ def test_it_is_shown_while_the_node_runs_and_changed_only_when_it_does_not(
     def while_running(_index: Index) -> None:
         assert storage("stat", "--json")["heights"] == [1, HEIGHTS]
         assert storage("verify", "--json")["ok"]
-        storage("export", "--heights", "1-3", "--to", "part.car")
+        storage("export", "--heights", "1-3", "--output", "part.car")
         for words in (
             ("gc",),
             ("prune",),
@@ -290,7 +290,7 @@ def test_free_space_can_be_given_back(storage: Outcry, node: Validator) -> None:
 def test_what_was_exported_can_be_imported_elsewhere(storage: Outcry, archive: str) -> None:
     storage("import", "--from", archive, "--pin", "report")
     for words in (("--pin", "report"), ("--root", to_text(ROOT[0]))):
-        told = storage("export", *words, "--to", f"{words[0]}.car", "--json")
+        told = storage("export", *words, "--output", f"{words[0]}.car", "--json")
         assert told == {"root": to_text(ROOT[0]), "blocks": 2, "bytes": told["bytes"]}
         assert Path(f"{words[0]}.car").read_bytes() == Path(archive).read_bytes()
 
@@ -332,16 +332,16 @@ def test_damage_is_found_and_repaired_as_it_says(
 
 def test_wrong_use_is_told_before_anything_is_read(storage: Outcry, archive: str) -> None:
     for words in (
-        ("export", "--to", "x.car"),
-        ("export", "--to", "x.car", "--pin", "a", "--heights", "1-2"),
-        ("export", "--to", "x.car", "--heights", "one"),
-        ("export", "--to", archive, "--heights", "1-2"),
-        ("export", "--to", "x.car", "--root", "nonsense"),
+        ("export", "--output", "x.car"),
+        ("export", "--output", "x.car", "--pin", "a", "--heights", "1-2"),
+        ("export", "--output", "x.car", "--heights", "one"),
+        ("export", "--output", archive, "--heights", "1-2"),
+        ("export", "--output", "x.car", "--root", "nonsense"),
         ("pin", "a", "nonsense"),
     ):
         storage(*words, code=2)
-    assert "error E647" in storage("export", "--to", "x.car", "--pin", "a", code=1).err
-    assert "error E642" in storage("export", "--to", "x.car", "--heights", "7-99", code=1).err
+    assert "error E647" in storage("export", "--output", "x.car", "--pin", "a", code=1).err
+    assert "error E642" in storage("export", "--output", "x.car", "--heights", "7-99", code=1).err
     assert not Path("x.car").exists()
 
 

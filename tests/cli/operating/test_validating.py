@@ -84,7 +84,7 @@ def wallet(number: int) -> str:
 
 def make(told: Outcry, network: Living, name: str) -> str:
     """The configuration of a new validator that listens somewhere."""
-    words = ["--name", name, "--directory", name, "--light", "--p2p", "127.0.0.1:4077"]
+    words = ["--name", name, "--dir", name, "--light", "--p2p", "127.0.0.1:4077"]
     told("validator", "init", *words, "--network", network.url)
     return f"{name}/node.toml"
 
@@ -117,7 +117,7 @@ def test_a_validator_is_made_with_the_genesis_and_the_peers_of_its_network(
     told: Outcry, founders: Living
 ) -> None:
     done = told(
-        *("validator", "init", "--name", "adam", "--directory", "adam", "--light"),
+        *("validator", "init", "--name", "adam", "--dir", "adam", "--light"),
         *("--network", founders.url, "--bootstrap", "/ip4/127.0.0.1/tcp/4009/p2p/12D3KooWpeer"),
     )
     record = json.loads(done.out)
@@ -129,7 +129,7 @@ def test_a_validator_is_made_with_the_genesis_and_the_peers_of_its_network(
     genesis = load_genesis(config.path("genesis.json"))
     assert genesis.network_id() == founders.network.network_id()
     again = told(
-        *("validator", "init", "--name", "adam", "--directory", "adam", "--light"),
+        *("validator", "init", "--name", "adam", "--dir", "adam", "--light"),
         *("--network", founders.url),
         code=1,
     )
@@ -138,11 +138,11 @@ def test_a_validator_is_made_with_the_genesis_and_the_peers_of_its_network(
 
 def test_a_genesis_file_is_copied_and_checked(told: Outcry, network: Living) -> None:
     make(told, network, "first")
-    words = ["validator", "init", "--name", "second", "--directory", "second", "--light"]
+    words = ["validator", "init", "--name", "second", "--dir", "second", "--light"]
     told(*words, "--genesis", "first/genesis.json", "--bootstrap", "/ip4/9.9.9.9/tcp/1/p2p/Qm")
     assert load_config(Path("second/node.toml")).p2p.bootstrap == ["/ip4/9.9.9.9/tcp/1/p2p/Qm"]
     Path("bad.json").write_text("{}")
-    words = ["validator", "init", "--name", "third", "--directory", "third", "--light"]
+    words = ["validator", "init", "--name", "third", "--dir", "third", "--light"]
     assert "E431" in told(*words, "--genesis", "bad.json", code=1).err
     assert not Path("third").exists()
     assert told(*words, "--genesis", "bad.json", "--network", "http://x", code=2)
@@ -330,17 +330,17 @@ def test_a_proof_goes_from_the_chain_into_a_file_and_is_confirmed(
         await network.world.block(evidence=(network.world.contradiction(1),))
 
     assert "no contradictions" in told("evidence", "list").out
-    assert told("evidence", "export", "--out", "proof.json", code=1)
+    assert told("evidence", "export", "--output", "proof.json", code=1)
     network.call(contradict)
     proofs = told("evidence", "list", "--json")["proofs"]
     assert {item["name"] for item in proofs} == {"v1"}
     assert "vote" in told("evidence", "list").out
     chosen = proofs[-1]["id"]
-    done = told("evidence", "export", chosen, "--out", "proof.json")
+    done = told("evidence", "export", chosen, "--output", "proof.json")
     assert "signed two votes for number 7" in done.out
     assert read_file(Path("proof.json").read_bytes()).height == proofs[-1]["height"]
-    assert told("evidence", "export", chosen, "--out", "proof.json", code=2)
-    whose = told("evidence", "verify", "proof.json", "--api", network.url, "--json")["whose"]
+    assert told("evidence", "export", chosen, "--output", "proof.json", code=2)
+    whose = told("evidence", "verify", "proof.json", "--node", network.url, "--json")["whose"]
     assert whose == f"v1, proved in block {proofs[-1]['height']}"
     make(told, network, "nora")
     whose = told("evidence", "verify", "proof.json", "--genesis", "nora/genesis.json")
@@ -360,7 +360,7 @@ def test_a_proof_goes_from_the_chain_into_a_file_and_is_confirmed(
         (["validator", "init", "--name", "Bad Name"], 2),
         (["evidence", "export"], 2),
         (["evidence", "list", "--limit", "0"], 2),
-        (["evidence", "export", "ffff", "--out", "x.json"], 1),
+        (["evidence", "export", "ffff", "--output", "x.json"], 1),
     ],
     ids=lambda value: " ".join(value) if isinstance(value, list) else "",
 )
@@ -379,7 +379,7 @@ def test_a_doctor_finds_nothing_wrong_with_a_newcomers_keys(told: Outcry, networ
 
 @pytest.mark.long
 def test_a_watch_goes_on_until_it_is_interrupted(network: Living, tmp_path: Path) -> None:
-    command = [sys.executable, "-m", "outcry.cli.main", "validator", "status", "--watch", "--json"]
+    command = [sys.executable, "-m", "outcry.cli.main", "validator", "status", "--follow", "--json"]
     process = subprocess.Popen(
         [*command, "--node", network.url], cwd=tmp_path, stdout=subprocess.PIPE, text=True
     )

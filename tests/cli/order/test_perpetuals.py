@@ -46,13 +46,13 @@ def test_a_position_from_its_margin_to_the_tax_report(
     refused = trader("order place BTC-PERP buy 0.1", code=1).err
     assert "needs 300 USD of margin at 20x and 9 USD for the fee" in refused
     assert "outcry margin add 330 USD" in refused
-    assert "309 USD are missing" in trader("order place BTC-PERP buy 0.1 --preview").out
-    trader("margin add USD 1000")
+    assert "309 USD are missing" in trader("order place BTC-PERP buy 0.1 --dry-run").out
+    trader("margin add 1000 USD")
     for line in ("wallet balance", "risk"):
         assert "the margin is worth 1000 USD" in trader(line).out
-    assert "the margin has no BTC" in trader("margin remove BTC all", code=1).err
+    assert "the margin has no BTC" in trader("margin remove all BTC", code=1).err
 
-    foreseen = trader("order place BTC-PERP buy 0.1 --leverage 10 --preview --json")
+    foreseen = trader("order place BTC-PERP buy 0.1 --leverage 10 --dry-run --json")
     assert (foreseen["margin"], trader("position list --json")["positions"]) == ("600", [])
     placed = trader("order place BTC-PERP buy 0.1 --leverage 10 --take-profit 66000")
     assert f"liquidation at {foreseen['position']['liquidation_price']}" in placed.err
@@ -64,7 +64,7 @@ def test_a_position_from_its_margin_to_the_tax_report(
         ("long", "60000", 10)
     ]
     assert [stop["size"] for stop in listed["stops"]] == ["0.1", "all"]
-    assert "may leave the margin now, not 900" in trader("margin remove USD 900", code=1).err
+    assert "may leave the margin now, not 900" in trader("margin remove 900 USD", code=1).err
     assert trio.run(said_in_a_room, network).startswith(
         "sell 0.3 BTC-PERP at 60000: worth 18000 USD; takes 600 USD of margin, liquidation at 6"
     )
@@ -78,8 +78,8 @@ def test_a_position_from_its_margin_to_the_tax_report(
     closed = trader("position close BTC-PERP --price 59900 --json")
     assert (closed["closed"], closed["realised"], closed["left"]) == ("0.03", "-3", None)
     assert trader("order waiting --json")["orders"] == []
-    trader("margin remove USD all")
-    trader("margin add USD all")
+    trader("margin remove all USD")
+    trader("margin add all USD")
     assert "open" in trader("order place BTC-PERP buy 0.001 59000").out  # margin covers the bond
     trader("order cancel-all")
 
@@ -144,8 +144,8 @@ def test_an_isolated_position_is_warned_of_helped_and_closed(
     trio.run(move_mark, network, 59_500)
     warned = trader("position list").out
     assert "the isolated position in BTC-PERP is near its liquidation" in warned
-    trader("margin add USD 1000 --market BTC-PERP")
-    trader("margin remove USD 100 --market BTC-PERP")
+    trader("margin add 1000 USD --market BTC-PERP")
+    trader("margin remove 100 USD --market BTC-PERP")
     assert "warning" not in trader("margin status").out
 
     offer = maker("position backstop BTC-PERP buy 0.5 --json")["backstops"][0]["order"]
@@ -163,7 +163,7 @@ def test_a_halt_is_shown_beside_the_position_and_closing_waits_for_its_end(
 ) -> None:
     maker, trader = traders
     maker("order place BTC-PERP sell 0.01 60000")
-    trader("margin add USD 1000")
+    trader("margin add 1000 USD")
     trader("order place BTC-PERP buy 0.01")
     network.steer("BTC", 50_000)
     trio.run(halted, network)

@@ -25,14 +25,14 @@ def test_the_limits_are_shown_and_explain_refusals(trade, traders):  # noqa: F81
     assert limits == {"threshold": "0.166", "leverage": 10, "cap": "4.166"}
     assert "limits on open interest" in trade("market", "perpetuals").out
 
-    assert "a leverage of at most 10" in maker("order place BTC-PERP sell 5 60000 --preview").out
+    assert "a leverage of at most 10" in maker("order place BTC-PERP sell 5 60000 --dry-run").out
     maker("order place BTC-PERP sell 5 60000")
     refused = trader("order place BTC-PERP buy 2", code=1).err
     assert "needs 12000 USD of margin and" in refused
     assert "a leverage of at most 10" in refused
     assert "--leverage" not in refused
 
-    trader("margin add USD 40000")
+    trader("margin add 40000 USD")
     refused = trader("order place BTC-PERP buy 5", code=1).err
     assert "E248" in refused
     assert "room for 4.166 BTC" in refused

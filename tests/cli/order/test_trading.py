@@ -30,11 +30,11 @@ def test_an_order_is_followed_until_the_chain_has_it_for_good(
     trade: Outcry, make_wallet: Callable[[str], str]
 ) -> None:
     dave = make_wallet("dave")
-    trade("wallet", "deposit", "USD", "100", "--wallet", dave)
+    trade("wallet", "deposit", "100", "USD", "--wallet", dave)
     words = ["BTC-USD", "buy", "0.001", "100", "--wallet", dave]
     envelope = trade("order", "place", *words, "--json")["envelope"]
     assert "executed at height" in trade("order", "follow", envelope, "--until", "executed").out
-    trade("withdraw", "USD", "2", "--wallet", dave)  # enough to pay the fee: a rollup block is due
+    trade("withdraw", "2", "USD", "--wallet", dave)  # enough to pay the fee: a rollup block is due
     assert "final at height" in trade("order", "follow", envelope).out
     assert "error E404" in trade("order", "follow", "0x" + 64 * "0", code=1).err
     trade("order", "follow", "0x12", code=2)
@@ -44,10 +44,10 @@ def test_an_order_is_followed_until_the_chain_has_it_for_good(
 @pytest.mark.long
 def test_a_traders_day(trade: Outcry, make_wallet: Callable[[str], str], tmp_path: Path) -> None:
     alice, bob = make_wallet("alice"), make_wallet("bob")
-    told = trade("wallet", "deposit", "btc", "10", "--wallet", alice, "--json")
+    told = trade("wallet", "deposit", "10", "btc", "--wallet", alice, "--json")
     assert told["credited"] is True
     assert told["authorized"]
-    trade("wallet", "deposit", "USD", "100000", "--wallet", bob)
+    trade("wallet", "deposit", "100000", "USD", "--wallet", bob)
 
     words = ["BTC-USD", "sell", "0.5", "30000", "--client-id", "mine", "--wallet", alice]
     assert trade("order", "place", *words, "--json")["orders"][0]["status"] == "open"
@@ -68,7 +68,7 @@ def test_a_traders_day(trade: Outcry, make_wallet: Callable[[str], str], tmp_pat
     assert held["BTC"] == {"token": "BTC", "free": "9.5", "reserved": "0.3"}
     (order,) = trade("order", "list", "--wallet", alice, "--json")["orders"]
     assert (order["client_id"], order["filled"]) == ("mine", "0.2")
-    words = ["BTC-USD", "mine", "0.4", "31000", "--post-only", "--wallet", alice]
+    words = ["BTC-USD", "mine", "0.4", "31000", "--lifetime", "post-only", "--wallet", alice]
     (moved,) = trade("order", "replace", *words, "--json")["orders"]
     assert (moved["size"], moved["filled"], moved["status"]) == ("0.4", "0.2", "open")
     assert trade("book", "BTC-USD", "--json")["asks"] == [["31000", "0.2"]]
@@ -90,7 +90,7 @@ def test_a_traders_day(trade: Outcry, make_wallet: Callable[[str], str], tmp_pat
     assert said["cid"] in {
         item["cid"] for item in trade("chat", "history", "BTC-USD", "--json")["messages"]
     }
-    paid = trade("withdraw", "USD", "6000", "--receive", "--wallet", alice, "--json")
+    paid = trade("withdraw", "6000", "USD", "--receive", "--wallet", alice, "--json")
     assert len(paid["paid"]) == 1
     rows = trade("wallet", "balance", "--wallet", alice, "--json")["tokens"]
     usd = next(row for row in rows if row["token"] == "USD")
@@ -177,8 +177,8 @@ def trade_in_private(trade: Outcry, alice: str, bob: str) -> None:
         (["order", "place", "BTC-CALL", "buy", "0.1", "--commit"], 1, "E211"),
         (["order", "place", "BTC-USD", "buy", "0.1", "30000.5"], 2, "30000 and 30001"),
         (["order", "place", "ETH-USD", "buy", "0.1", "3"], 2, "choose one of BTC-USD"),
-        (["withdraw", "USD", "1000000"], 1, "E105"),
-        (["wallet", "deposit", "USD", "99999999"], 1, "deposit less, or send more"),
+        (["withdraw", "1000000", "USD"], 1, "E105"),
+        (["wallet", "deposit", "99999999", "USD"], 1, "deposit less, or send more"),
     ],
     ids=lambda value: " ".join(value) if isinstance(value, list) else "",
 )
@@ -194,7 +194,7 @@ def test_a_refusal_has_a_code_and_a_sentence(
     if not wallet.exists():
         trade("wallet", "new", "--light", "--wallet", str(wallet))
         network.bank.fund(Wallet.load(wallet, "secret"), 10**6)
-        trade("wallet", "deposit", "USD", "10", "--wallet", str(wallet))
+        trade("wallet", "deposit", "10", "USD", "--wallet", str(wallet))
     done = trade(*words, "--wallet", str(wallet), code=code)
     assert done.err.startswith("error E")
     assert said in done.err
@@ -205,7 +205,7 @@ def test_a_refusal_has_a_code_and_a_sentence(
 @pytest.mark.long
 def test_a_key_is_authorized_and_revoked(trade: Outcry, make_wallet: Callable[[str], str]) -> None:
     wallet = make_wallet("keys")
-    trade("wallet", "deposit", "USD", "10", "--wallet", wallet)
+    trade("wallet", "deposit", "10", "USD", "--wallet", wallet)
     key = "0x" + "5a" * 32
     words = ["wallet", "authorize", "--scope", "trade", "--key", key, "--wallet", wallet]
     assert trade(*words, "--json")["scope"] == 1
@@ -281,7 +281,7 @@ def test_a_command_that_follows_prints_lines_until_it_is_interrupted(
     words: list[str],
 ) -> None:
     wallet = make_wallet("follower")
-    trade("wallet", "deposit", "USD", "10", "--wallet", wallet)
+    trade("wallet", "deposit", "10", "USD", "--wallet", wallet)
     trade("chat", "say", "BTC-USD", "anybody there?", "--wallet", wallet)
     process = subprocess.Popen(
         [sys.executable, "-m", "outcry.cli.main", *words, "--json", "--node", network.url],
@@ -305,7 +305,7 @@ def test_the_order_of_trades_is_verified_from_public_data(
     trade: Outcry, make_wallet: Callable[[str], str], network: SingleNode
 ) -> None:
     carol = make_wallet("carol")
-    trade("wallet", "deposit", "btc", "10", "--wallet", carol)
+    trade("wallet", "deposit", "10", "btc", "--wallet", carol)
     words = ["order", "place", "BTC-USD", "sell", "0.5", "40000", "--wallet", carol, "--json"]
     first, second = trade(*words), trade(*words)
     for _ in range(3):  # so many blocks prove that the ones before are final

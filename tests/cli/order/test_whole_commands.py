@@ -98,7 +98,11 @@ def test_a_failed_look_at_what_is_left_does_not_call_a_request_executed(run, mon
         raise client.RefusedByNode("E470", "the node is busy", "")
 
     monkeypatch.setattr(client.Trader, "accounts_of", fail)
-    for line in ("order cancel-all", f"position leverage {PERP} 10", "account transfer USD all 2"):
+    for line in (
+        "order cancel-all",
+        f"position leverage {PERP} 10",
+        "account transfer all USD --to 2",
+    ):
         said = run(f"{line} --no-wait")
         assert "accepted, not executed yet" in said
         assert "executed, so" not in said
@@ -106,7 +110,7 @@ def test_a_failed_look_at_what_is_left_does_not_call_a_request_executed(run, mon
 
 @pytest.mark.long
 def test_an_account_that_the_key_cannot_reach_is_named(run, trader):
-    run("account transfer USD 100 2")
+    run("account transfer 100 USD --to 2")
     run("order place XOM-USD buy 5 1 --account 2")
     account = run("wallet api-key bot.json --light --account 2 --json")["account"]
     said = run(f"order cancel-all --all-accounts --wallet bot.json --account {account}", code=1)
@@ -128,17 +132,17 @@ def test_closing_names_the_positions_of_other_accounts_or_closes_them(run, trade
 
 @pytest.mark.long
 def test_every_summary_and_every_all_names_the_money_that_it_leaves_out(run):
-    run("account transfer USD 100 2")
-    run("margin add USD 40 --account 2")
+    run("account transfer 100 USD --to 2")
+    run("margin add 40 USD --account 2")
     run("order place XOM-USD buy 5 1")
-    for command in ("account", "account list", "wallet balance", "withdraw USD all"):
+    for command in ("account", "account list", "wallet balance", "withdraw all USD"):
         said = run(command)
         assert f"the margin is worth 299.1 USD, backs long 0.01 {PERP}" in said
         assert said.count("the margin of subaccount 2 is worth 40 USD") == 1
     assert "5 USD stay reserved" in said
     assert "subaccount 2 has 60 USD" in said
     assert run("account --json")["elsewhere"][0]["margin"]["equity"] == "299.1"
-    for command in ("margin status", "position list", "margin remove USD all"):
+    for command in ("margin status", "position list", "margin remove all USD"):
         assert "subaccount 2 is worth 40 USD" in run(command)
 
 
@@ -155,13 +159,13 @@ def test_a_ladder_is_placed_whole_or_names_its_placed_orders(run, trader):
 def test_no_money_stays_halfway_to_an_isolated_margin(run, trader, outcry_node):
     outcry_node.deposit(trader.address, BTC=1)
     run(f"order place {PERP} buy 0.01 --isolated 50")
-    run(f"margin add BTC 0.0005 --market {PERP}", code=1)
-    assert "--account 16" in run(f"margin remove USD 49 --market {PERP}", code=1)
-    run("account transfer USD 70 16")  # the first step of a command that was killed
-    run(f"margin add USD 70 --market {PERP}")
-    run(f"margin remove USD 10 --market {PERP}")
+    run(f"margin add 0.0005 BTC --market {PERP}", code=1)
+    assert "--account 16" in run(f"margin remove 49 USD --market {PERP}", code=1)
+    run("account transfer 70 USD --to 16")  # the first step of a command that was killed
+    run(f"margin add 70 USD --market {PERP}")
+    run(f"margin remove 10 USD --market {PERP}")
     assert trader.subaccount(16).perpetuals.margin().cash == 109_100_000
-    run(f"margin remove USD all --market {PERP}")
+    run(f"margin remove all USD --market {PERP}")
     assert not any(one.free for one in trader.subaccount(16).balances())
 
 
@@ -237,7 +241,7 @@ def test_the_advised_margin_is_round_and_has_some_to_spare(run):
 @pytest.mark.long
 def test_dollars_in_the_margin_are_advised_before_a_deposit(run, trader, outcry_node):
     trader.confirm(trader.perpetuals.add_margin("USD", 1_700))
-    assert "margin remove" not in run("margin add USD 5", code=1)
+    assert "margin remove" not in run("margin add 5 USD", code=1)
     with Trader.connect(outcry_node.url, outcry_node.wallet(XOM=10, USD=10)) as seller:
         seller.confirm(seller.authorize())
         seller.confirm(seller.sell("XOM-USD", 5, "1.01"))

@@ -14,7 +14,7 @@ from outcry.testing import local_node
 
 DAY_S = 86_400
 DOLLARS = 2_000_000_000
-TOO_MUCH = ("withdraw", "USD", str(DOLLARS // 8))
+TOO_MUCH = ("withdraw", str(DOLLARS // 8), "USD")
 
 
 class Terminal(StringIO):
@@ -32,7 +32,7 @@ def test_the_command_shows_the_limit_and_asks_or_warns_before_a_wait(
     wallet = Wallet.load("owner.json", "secret")
     outcry_node.deposit(wallet.address, USD=DOLLARS)
     assert "all USD may leave" in outcry(*TOO_MUCH, "--dry-run").out
-    assert "are free" in outcry("withdraw", "USD", str(DOLLARS + 1), "--dry-run").err
+    assert "are free" in outcry("withdraw", str(DOLLARS + 1), "USD", "--dry-run").err
     outcry_node.advance(3 * DAY_S - outcry_node.time_ms // 1_000 % DAY_S, step=DAY_S)
     assert "daily limit on outflow: 200" in outcry(*TOO_MUCH, "--dry-run").out
     with Trader.connect(outcry_node.url, wallet) as trader:
@@ -68,18 +68,18 @@ def test_fresh_proceeds_are_announced_to_wait_and_are_committed_with_a_full_bloc
         payer.confirm(payer.authorize(Scope.TRANSFER | Scope.WITHDRAW))
         node.deposit(wallet.address, USD=100)
         assert outcry("wallet", "authorize", "--scope", "trade,withdraw").code == 0
-        assert outcry("withdraw", "USD", "10").err == ""
+        assert outcry("withdraw", "10", "USD").err == ""
         assert settle() == [10]
 
         monkeypatch.setattr(light_rollups, "ALWAYS_FULL_ACCOUNTS_MAX", 0)
         payer.confirm(payment := payer.pay("USD", "500", wallet.account))
-        assert outcry("withdraw", "USD", "20").err == ""
-        warning = outcry("withdraw", "USD", "300").err
+        assert outcry("withdraw", "20", "USD").err == ""
+        warning = outcry("withdraw", "300", "USD").err
         assert "more than 70 USD must wait" in warning
         assert "outcry wallet expedite MAX_FEE USD" in warning
         assert (settle(), state()) == ([10, 20], "executed")
 
-        assert "E006" in outcry("wallet", "expedite", "USD", "0.01").err
-        assert outcry("wallet", "expedite", "USD", "5").code == 0
+        assert "E006" in outcry("wallet", "expedite", "0.01", "USD").err
+        assert outcry("wallet", "expedite", "5", "USD").code == 0
         assert settle() == [10, 20, 300]
         assert state() in ("committed", "final")

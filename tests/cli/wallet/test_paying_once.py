@@ -29,7 +29,7 @@ main()
 
 pytestmark = pytest.mark.parametrize(
     ("words", "after"),
-    [(["withdraw", "USD", "20"], "80"), (["wallet", "deposit", "USD", "20"], "120")],
+    [(["withdraw", "20", "USD"], "80"), (["wallet", "deposit", "20", "USD"], "120")],
     ids=["withdraw", "deposit"],
 )
 
@@ -44,7 +44,7 @@ def network(tmp_path_factory):
 def free(trade, make_wallet, monkeypatch):
     """Return the free dollars of the commands' wallet, which begins with 100."""
     monkeypatch.setenv("OUTCRY_WALLET", str(Path(make_wallet("owner")).absolute()))
-    trade("wallet", "deposit", "USD", "100")
+    trade("wallet", "deposit", "100", "USD")
     return lambda: trade("wallet", "balance", "--json")["tokens"][0]["free"]
 
 
@@ -83,7 +83,8 @@ def test_a_command_that_was_killed_in_release_0_3_0_is_continued(trade, free, wo
         release = check_out("1b100bd")
     except UnknownRevision as error:
         pytest.skip(str(error))
-    command = [*release.prefix, sys.executable, "-c", KILLED_BEFORE_THE_END, *words]
+    *name, amount, token = words  # that release takes the token first
+    command = [*release.prefix, sys.executable, "-c", KILLED_BEFORE_THE_END, *name, token, amount]
     assert subprocess.run(command, check=False, timeout=300).returncode == -signal.SIGKILL
     assert trade(*words, "--json")["begun_ms"]
     assert free() == after

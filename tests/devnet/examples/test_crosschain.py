@@ -30,8 +30,8 @@ pytestmark = pytest.mark.cluster
 
 GIFT = faucet.DOLLARS * 10**6
 COMMANDS = {
-    "deposit": "wallet deposit USDC 100 --from {} --yes",
-    "withdrawal": "withdraw USD 90 --to-chain {} --yes",
+    "deposit": "wallet deposit 100 USDC --from-chain {} --yes",
+    "withdrawal": "withdraw 90 USD --to-chain {} --yes",
 }
 # A side pays only in the first quarter of a turn, and takes only in the first three. These have to
 # include a block, and a network at rest makes one every 20 s.

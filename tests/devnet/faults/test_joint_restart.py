@@ -47,7 +47,7 @@ async def test_restored_validators_go_on_and_pay_and_nobody_is_slashed(
     agreed = "--height", best["height"], "--block", best["block"], "--epoch", best["epoch"]
     files = [f"{name}.restart" for name in VALIDATORS]
     for name, file in zip(VALIDATORS, files, strict=True):
-        done = await restart(name, "sign", *agreed, "--to", file, "--yes")
+        done = await restart(name, "sign", *agreed, "--output", file, "--yes")
         assert done.code == 0, done.err
     assert "E355" in (await restart("v1", "begin", *files[2:])).err
     for name in VALIDATORS[1:]:  # the first one learns of it from the chain
@@ -71,7 +71,7 @@ async def test_restored_validators_go_on_and_pay_and_nobody_is_slashed(
 
     await blocking(cluster.stop_node, "v1")
     assert "nothing was changed" in (await restart("v1", "begin", *files)).out
-    assert "E35" in (await restart("v1", "sign", *agreed, "--to", "again", "--yes")).err
+    assert "E35" in (await restart("v1", "sign", *agreed, "--output", "again", "--yes")).err
     assert not await trio.Path("again").exists()
 
 

@@ -80,7 +80,7 @@ def run_exit(cluster, directory, secret):
     wallet = directory / f"{secret[-8:]}.json"
     if not wallet.exists():
         Wallet.from_hex(secret).save(wallet, "secret", light=True)
-    place = ["--rpc", cluster.state.evm, "--vault", cluster.state.vault, "--wallet", str(wallet)]
+    place = ["--evm", cluster.state.evm, "--vault", cluster.state.vault, "--wallet", str(wallet)]
     ran = subprocess.run(
         [sys.executable, "-m", "outcry.cli.main", "exit", "--dust", "--json", *place],
         env=os.environ | {"OUTCRY_PASSPHRASE": "secret"},

@@ -132,7 +132,7 @@ def check_exit(scene):
     node, alice, bob = scene.node, scene.alice, scene.bob
     assert "0.2.0" in scene.run("exit-kit --wallet bob")
     assert "outcry exit-kit" in str(list(check_vault(node.genesis, [node.evm])))
-    scene.run("settlement withdraw LINK 1 --wallet bob")
+    scene.run("settlement withdraw 1 LINK --wallet bob")
     wait_until(lambda: bob.chain.token_balance(LINK) == 4 * journey.WEI)
     held = bob.account(bob.address).free(LINK)
     assert "LINK" in scene.run("settlement rebuild")

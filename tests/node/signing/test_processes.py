@@ -73,7 +73,7 @@ def split_network(tmp_path, **options):
         signer = Signer(tmp_path / "safe", tmp_path / "genesis.json", address)
 
         def split(config):
-            words = "--config", config, "--to", signer.folder, "--address", address, "--light"
+            words = "--config", config, "--output", signer.folder, "--address", address, "--light"
             evm = signer.folder.with_name("evm.yaml")
             outcry("signer", "split", *words, "--evm-key", evm)
             secret = bytes.fromhex(yaml.safe_load(evm.read_text())["privateKey"][2:])

@@ -75,7 +75,7 @@ def test_a_quote_needs_no_wallet_and_explains_its_split(run):
 
 @on_anvil
 def test_a_quote_tells_of_slices_protection_and_the_limit(run):
-    shown = run("quote 100 USD ETH --strategy vwap --protection maximum --limit-price 1")
+    shown = run("quote 100 USD ETH --strategy vwap --protection maximum --price 1")
     assert re.search(r"stealth addresses.*10 slices in 10 minutes.*hides.*would wait", shown, re.S)
     assert "gas costs more than you get" in run("quote 0.0001 USD ETH")
 

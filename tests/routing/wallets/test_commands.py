@@ -35,7 +35,7 @@ def test_money_is_spread_levelled_and_collected(wallet):
     assert "--yes" in wallet("rebalance USD --each 100", code=2)
     first, _ = wallet("rebalance USD --each 100 --yes --json")["transfers"]
     wallet("rebalance GAS --each 1 --yes")
-    assert "sent 20 USD" in wallet(f"send USD 20 {first['to']} --yes")
+    assert "sent 20 USD" in wallet(f"send 20 USD --to {first['to']} --yes")
     assert "within the threshold" in wallet("rebalance USD")
     wallet("rebalance USD --threshold 5 --yes")
     assert dollars(wallet) == ["999780", "110", "110"]

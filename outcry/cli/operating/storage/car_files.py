@@ -20,9 +20,7 @@ app = App()
 )
 def export_to(
     config: ConfigOption,
-    to: Annotated[
-        Path, typer.Option("--output", "--to", metavar="FILE", help="The new file to write.")
-    ],
+    to: Annotated[Path, typer.Option("--output", metavar="FILE", help="The new file to write.")],
     heights: Annotated[
         str,
         typer.Option("--heights", metavar="FIRST-LAST", help="Export these blocks of the chain."),

@@ -34,7 +34,7 @@ def request(
     issuer: Annotated[Path, typer.Argument(metavar="FILE", help="The issuer's public file.")],
     credential: CredentialOption = _CREDENTIAL,
     out: Annotated[
-        Path, typer.Option("--output", "--out", metavar="FILE", help="The request for the issuer.")
+        Path, typer.Option("--output", metavar="FILE", help="The request for the issuer.")
     ] = Path("request.json"),
     as_json: JsonOption = False,
 ) -> None:

@@ -46,9 +46,7 @@ def new(
     keys: KeysOption = _KEYS,
     out: Annotated[
         Path,
-        typer.Option(
-            "--output", "--out", metavar="FILE", help="The file for operators and holders."
-        ),
+        typer.Option("--output", metavar="FILE", help="The file for operators and holders."),
     ] = Path("issuer.json"),
     as_json: JsonOption = False,
 ) -> None:
@@ -80,7 +78,7 @@ def issue(
     ] = VALID_DAYS_DEFAULT,
     keys: KeysOption = _KEYS,
     out: Annotated[
-        Path, typer.Option("--output", "--out", metavar="FILE", help="The file for the holder.")
+        Path, typer.Option("--output", metavar="FILE", help="The file for the holder.")
     ] = Path("issued.json"),
     as_json: JsonOption = False,
 ) -> None:

@@ -36,7 +36,7 @@ def open_fund(
         ),
     ] = None,
     again: Annotated[
-        bool, typer.Option("--another", "--again", help="Also if a fund has this range already.")
+        bool, typer.Option("--another", help="Also if a fund has this range already.")
     ] = False,
 ) -> None:
     """Vote as an operator to open a fund.

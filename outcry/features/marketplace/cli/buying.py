@@ -47,7 +47,7 @@ class BuyOptions(AskingOptions):
     ] = "0.5"
     max_total: Annotated[
         str | None,
-        Option("--max-total", "--limit", help="Pay at most so much of the token of --pay-with."),
+        Option("--max-total", help="Pay at most so much of the token of --pay-with."),
     ] = None
     another: Annotated[
         bool, Option("--another", help="Buy although you have an open purchase of this listing.")

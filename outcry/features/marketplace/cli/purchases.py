@@ -200,7 +200,7 @@ def download(
     number: PurchaseArgument,
     to: Annotated[
         Path | None,
-        typer.Option("--output", "--to", metavar="DIR", help="Folder; default: purchase-NUMBER."),
+        typer.Option("--output", metavar="DIR", help="Folder; default: purchase-NUMBER."),
     ] = None,
     listing: Annotated[
         bool, typer.Option("--listing", help="Save the listing as it was bought instead.")

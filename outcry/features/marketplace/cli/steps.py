@@ -61,9 +61,7 @@ def cancel(options: OwnerOptions, number: PurchaseArgument) -> None:
 def ship(
     options: OwnerOptions,
     number: PurchaseArgument,
-    tracking: Annotated[
-        str, typer.Option("--tracking", "--message", help="Tracking number or message.")
-    ] = "",
+    tracking: Annotated[str, typer.Option("--tracking", help="Tracking number or message.")] = "",
     files: Annotated[
         list[Path] | None, typer.Option("--file", help="A file to deliver; once for each.")
     ] = None,

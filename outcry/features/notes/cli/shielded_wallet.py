@@ -48,7 +48,6 @@ FeeMaxOption = Annotated[
     str | None,
     typer.Option(
         "--max-fee",
-        "--fee-max",
         metavar="AMOUNT",
         help="Highest fee for one proof; default: ten times the network's usual one.",
     ),

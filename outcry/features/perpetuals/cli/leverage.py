@@ -55,7 +55,6 @@ PreviewOption = Annotated[
     bool,
     typer.Option(
         "--dry-run",
-        "--preview",
         help="In a perpetual market: only show the margin and the liquidation price; send nothing.",
     ),
 ]

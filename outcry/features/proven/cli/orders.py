@@ -8,7 +8,7 @@ import typer
 from outcry.cli.connect import as_trader, finish, say_done, sending_may_end
 from outcry.cli.option_groups import App, OwnerOptions
 from outcry.cli.options import EvmOption, LimitOption, MarketArgument, span
-from outcry.cli.order.options import PostOnlyFlag, SideArgument, chosen_lifetime, one_lifetime
+from outcry.cli.order.options import SideArgument, chosen_lifetime
 from outcry.cli.order.price_check import YesOption, confirm_price
 from outcry.cli.output import print_json, progress, say
 from outcry.features.proven.cli.advice import proven_advice
@@ -29,7 +29,6 @@ if TYPE_CHECKING:
     from outcry.features.proven.client import ProvenSubmission
 
 _COLUMNS = "order> market side price> size> filled> void> state reason"
-_EXAMPLE = "Example: outcry proven order XOM-USD buy 20 1.05 --lifetime ioc --until final"
 _CHECK = "Before you repeat it, check: outcry proven orders --all"
 
 _Order = Annotated[
@@ -53,9 +52,6 @@ class _OrderOptions(OwnerOptions):
             "default: gtc.",
         ),
     ] = None
-    ioc: Annotated[bool, typer.Option("--ioc", "--market", hidden=True)] = False
-    fok: Annotated[bool, typer.Option("--fok", hidden=True)] = False
-    post_only: PostOnlyFlag = False
     expires: ExpiresOption = ""
     max_fee: OrderFeeOption = None
     until: _Until = "open"
@@ -63,7 +59,9 @@ class _OrderOptions(OwnerOptions):
     evm: EvmOption = ""
 
 
-@app.command("order", epilog=_EXAMPLE)
+@app.command(
+    "order", epilog="Example: outcry proven order XOM-USD buy 20 1.05 --lifetime ioc --until final"
+)
 def place(
     options: _OrderOptions,
     market: MarketArgument,
@@ -72,23 +70,24 @@ def place(
     price: PriceArgument,
 ) -> None:
     """Place a sealed order in a proven market."""
-    _place(options, side, market, size, price)
+    span_s = span(options.expires) if options.expires else None
 
+    async def work(trader: "Trader") -> Rows:
+        from outcry.exchange.types.actions import Lifetime
 
-@app.command("buy", hidden=True, epilog=_EXAMPLE)
-def buy(
-    options: _OrderOptions, market: MarketArgument, size: SizeArgument, price: PriceArgument
-) -> None:
-    """Buy in a proven market, with a sealed order."""
-    _place(options, "buy", market, size, price)
+        send = trader.proven.buy if side == "buy" else trader.proven.sell
+        lifetime = chosen_lifetime(options.lifetime) or Lifetime.GTC
+        confirm_price(await trader.proven.check_price(market, side, size, price), yes=options.yes)
+        with progress("placing the order"):
+            sent = await send(
+                market, size, price, lifetime=lifetime, good_for_s=span_s, max_fee=options.max_fee
+            )
+        await finish(trader, sent, wait=True)
+        say(f"order {sent.order} is placed")
+        return await _follow(trader, sent, options.until)
 
-
-@app.command("sell", hidden=True, epilog=_EXAMPLE)
-def sell(
-    options: _OrderOptions, market: MarketArgument, size: SizeArgument, price: PriceArgument
-) -> None:
-    """Sell in a proven market, with a sealed order."""
-    _place(options, "sell", market, size, price)
+    with sending_may_end(_CHECK), proven_advice():
+        show_rows(options, "orders", _COLUMNS, as_trader(options, work, options.evm))
 
 
 @app.command("orders", epilog="Example: outcry proven orders 7 --until final")
@@ -122,8 +121,7 @@ def orders(
 @app.command("cancel", epilog="Example: outcry proven cancel 7")
 def cancel(
     options: OwnerOptions,
-    order: CancelledArgument = "",
-    every: Annotated[bool, typer.Option("--all", hidden=True)] = False,
+    order: CancelledArgument,
     binding: Annotated[
         str, typer.Option(metavar="TOKEN", help="Have it proved, for a fee in this token.")
     ] = "",
@@ -135,7 +133,7 @@ def cancel(
     That is free, but colluding validators could fill them until an hour after their expiry. With
     --binding they cannot, once the cancellation is final.
     """
-    number = cancelled_number(order, every=every)
+    number = cancelled_number(order)
 
     async def work(trader: "Trader") -> dict[str, Any]:
         if binding:
@@ -154,30 +152,6 @@ def cancel(
         )
     if binding:
         say("this binds the validators once it is final: outcry proven history")
-
-
-def _place(options: _OrderOptions, side: str, *terms: str) -> None:
-    chosen = one_lifetime(
-        options.lifetime, ioc=options.ioc, fok=options.fok, post_only=options.post_only
-    )
-    span_s = span(options.expires) if options.expires else None
-
-    async def work(trader: "Trader") -> Rows:
-        from outcry.exchange.types.actions import Lifetime
-
-        send, lifetime = (
-            trader.proven.buy if side == "buy" else trader.proven.sell,
-            chosen_lifetime(chosen) or Lifetime.GTC,
-        )
-        confirm_price(await trader.proven.check_price(terms[0], side, *terms[1:]), yes=options.yes)
-        with progress("placing the order"):
-            sent = await send(*terms, lifetime=lifetime, good_for_s=span_s, max_fee=options.max_fee)
-        await finish(trader, sent, wait=True)
-        say(f"order {sent.order} is placed")
-        return await _follow(trader, sent, options.until)
-
-    with sending_may_end(_CHECK), proven_advice():
-        show_rows(options, "orders", _COLUMNS, as_trader(options, work, options.evm))
 
 
 async def _follow(trader: "Trader", order: "ProvenSubmission | int", until: _Until) -> Rows:

@@ -59,7 +59,7 @@ def export(
     ] = None,
     out: Annotated[
         Path | None,
-        typer.Option("--output", "--out", metavar="FILE", help="The new file to write."),
+        typer.Option("--output", metavar="FILE", help="The new file to write."),
     ] = None,
 ) -> None:
     """Write a proof to a file that anyone can check offline."""
@@ -97,9 +97,7 @@ def verify(
     ] = None,
     api: Annotated[
         str,
-        typer.Option(
-            "--node", "--api", metavar="URL[,URL]", help="Ask these nodes whose key it is."
-        ),
+        typer.Option("--node", metavar="URL[,URL]", help="Ask these nodes whose key it is."),
     ] = "",
     as_json: JsonOption = False,
 ) -> None:

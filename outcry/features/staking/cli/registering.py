@@ -67,9 +67,7 @@ OperatorOption = Annotated[
         help="Address of the wallet that owns the stake, as outcry wallet show prints it.",
     ),
 ]
-OutOption = Annotated[
-    Path, typer.Option("--output", "--out", metavar="FILE", help="The file to write.")
-]
+OutOption = Annotated[Path, typer.Option("--output", metavar="FILE", help="The file to write.")]
 ElsewhereOption = Annotated[
     bool,
     typer.Option("--elsewhere", help="Do not check the node, because it runs on another machine."),

@@ -218,9 +218,7 @@ def status(
         str | None,
         typer.Argument(help="Name of the validator, or its operator's address. Default: all."),
     ] = None,
-    watch: Annotated[
-        bool, typer.Option("--follow", "--watch", help="Update until Ctrl-C.")
-    ] = False,
+    watch: Annotated[bool, typer.Option("--follow", help="Update until Ctrl-C.")] = False,
 ) -> None:
     """Show all validators with status, stake, score and power, or one in detail."""
 

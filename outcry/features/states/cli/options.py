@@ -40,7 +40,6 @@ class ChainOptions:
         str,
         typer.Option(
             "--evm",
-            "--rpc",
             envvar="OUTCRY_EVM",
             metavar="URL[,URL]",
             help="JSON-RPC endpoints of the EVM chain; default: that of the devnet.",

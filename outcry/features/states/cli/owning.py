@@ -31,7 +31,7 @@ def register(
     options: ContractOptions,
     bond: Annotated[str, typer.Option(help="Stake tokens that each operator posts.")] = "1000",
     fee_max: Annotated[
-        str, typer.Option("--max-fee", "--fee-max", help="Most coins for an inbox entry.")
+        str, typer.Option("--max-fee", help="Most coins for an inbox entry.")
     ] = "0.001",
     operators: Annotated[
         str, typer.Option(help="Their kind: list, stake, or the address of a contract.")

@@ -34,7 +34,6 @@ ExpiresOption = Annotated[
     str,
     typer.Option(
         "--good-for",
-        "--expires",
         metavar="TIME",
         help="Time until it expires, such as 2h; default: a day, or a minute with ioc or fok.",
     ),
@@ -48,17 +47,17 @@ CancellationFeeOption = Annotated[
 ]
 
 
-def cancelled_number(order: str, *, every: bool) -> int | None:
-    """The order to cancel; None for all, or for the earlier flag `every`. Errors: BadParameter."""
-    if is_all(order) or (every and not order):
+def cancelled_number(order: str) -> int | None:
+    """The order to cancel; None for all. Errors: BadParameter."""
+    if is_all(order):
         return None
     with suppress(ValueError):
-        if not every and 0 <= (number := int(ungrouped(order))) < 1 << ORDER_BITS_MAX:
+        if 0 <= (number := int(ungrouped(order))) < 1 << ORDER_BITS_MAX:
             return number
     raise typer.BadParameter("give either an order's number, or all")
 
 
 def check_withdrawal(amount: str, *, force: bool) -> None:
-    """Raise BadParameter if the amount is missing, or if `--force` is to take only a part."""
-    if not is_all(amount) and force == bool(amount):
-        raise typer.BadParameter("give an amount or all before the token; --force takes only all")
+    """Raise BadParameter if `--force` is to take only a part."""
+    if force and not is_all(amount):
+        raise typer.BadParameter("--force takes only all; give that as the amount")

@@ -7,7 +7,7 @@ import typer
 
 from outcry.cli.option_groups import App
 from outcry.cli.options import LimitOption, span
-from outcry.cli.order.options import SideArgument, one_lifetime
+from outcry.cli.order.options import SideArgument
 from outcry.cli.output import print_json, print_rows, progress, say
 from outcry.features.states.cli.holder_options import ExitKeyOption, HolderOptions, time_text
 from outcry.features.states.cli.shared_options import (
@@ -41,8 +41,6 @@ def order(
             help="Good till cancelled, immediate or cancel, or fill or kill; default: gtc.",
         ),
     ] = None,
-    ioc: Annotated[bool, typer.Option("--ioc", hidden=True)] = False,
-    all_or_none: Annotated[bool, typer.Option("--all-or-none", hidden=True)] = False,
     expires: ExpiresOption = "",
     register: Annotated[
         bool, typer.Option("--register", help="Give it to the contract, which needs no key.")
@@ -57,14 +55,12 @@ def order(
     exit_key: ExitKeyOption = None,
 ) -> None:
     """Place a limit order in a proven state."""
-    chosen = one_lifetime(lifetime, ioc=ioc)
-    is_whole = all_or_none or chosen == "fok"
     expires_s = max(1, ceil(span(expires))) if expires else None
     with options.holder(options.account) as holder:
         from outcry.features.states.holder.holder import OrderTerms
 
         terms = OrderTerms(
-            "ioc" if chosen == "ioc" else "gtc", is_whole, to_wallet, expires_s, max_fee
+            "ioc" if lifetime == "ioc" else "gtc", lifetime == "fok", to_wallet, expires_s, max_fee
         )
         given = market, side, size, price, terms
         with progress("placing the order"):
@@ -96,17 +92,16 @@ def orders(options: HolderOptions, limit: LimitOption = 20) -> None:
 @app.command("cancel", epilog="Example: outcry state cancel 7")
 def cancel(
     options: HolderOptions,
-    number: CancelledArgument = "",
+    number: CancelledArgument,
     binding: Annotated[
         bool, typer.Option("--binding", help="Pay a fee, so that it holds once it is final.")
     ] = False,
-    fence: Annotated[bool, typer.Option("--fence", hidden=True)] = False,
     fee_token: Annotated[str, typer.Option(help="The fee's token: a symbol or number.")] = "0",
     max_fee: CancellationFeeOption = "0",
 ) -> None:
     """Cancel an order. That is free, but does not bind the operator unless you pay for it."""
-    chosen = cancelled_number(number, every=fence)
-    if chosen is None and not (binding or fence):
+    chosen = cancelled_number(number)
+    if chosen is None and not binding:
         raise typer.BadParameter("ending all orders and payments costs a fee; add --binding")
     with options.holder(options.account) as holder:
         if chosen is None:
@@ -114,7 +109,7 @@ def cancel(
         else:
             held = holder.revoke(chosen, fee_token, max_fee) if binding else holder.cancel(chosen)
         show_order(options, holder, held)
-        if binding or fence:
+        if binding:
             say("the operator is bound once outcry state orders shows an order as ended")
         else:
             say("the operator can still fill it; to prevent that, add --binding")

@@ -336,7 +336,17 @@ def test_a_crash_of_a_replica_is_a_violation(monkeypatch):
 @pytest.mark.long
 def test_the_command_sweeps_tells_and_writes(tmp_path):
     report = tmp_path / "report.json"
-    arguments = ["twins", "--n", "4", "--scenarios", "40", "--seed", "3", "--json", str(report)]
+    arguments = [
+        "twins",
+        "--validators",
+        "4",
+        "--scenarios",
+        "40",
+        "--seed",
+        "3",
+        "--json",
+        str(report),
+    ]
     result = CliRunner().invoke(app, arguments)
     assert result.exit_code == 0, result.output
     assert "40 of" in result.output
@@ -344,7 +354,7 @@ def test_the_command_sweeps_tells_and_writes(tmp_path):
 
 
 def test_the_command_plays_one_scenario_step_by_step():
-    result = CliRunner().invoke(app, ["twins", "--n", "4", "--index", "77"])
+    result = CliRunner().invoke(app, ["twins", "--validators", "4", "--index", "77"])
     assert result.exit_code == 0, result.output
     assert "round 1:" in result.output
     assert "commits heights" in result.output

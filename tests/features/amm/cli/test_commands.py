@@ -9,7 +9,7 @@ import pytest
 from tests.client.ledger.bittytax import held_amounts
 from tests.features.amm.traders import USD, convert, free, provide
 
-ADD = "liquidity add XOM-USD 0.9 1.1 --amount XOM=100 --amount USD=100"
+ADD = "liquidity add XOM-USD 0.9 1.1 --amount 100 XOM --amount 100 USD"
 
 
 def test_a_provider_adds_lists_and_removes_while_somebody_converts(run):
@@ -31,7 +31,7 @@ def test_a_payment_goes_through_two_markets_and_arrives_exactly(run, connect):
     payee = connect(XOM=1)
     run(ADD)
     run("market open ETH-USD --price-step 0.1 --size-step 0.0001 --pool-fee 0.05")
-    run("liquidity add ETH-USD 0 inf --amount ETH=0.5 --amount USD=all --price 3000")
+    run("liquidity add ETH-USD 0 inf --amount 0.5 ETH --amount all USD --price 3000")
     assert json.loads(run("liquidity pools ETH-USD --json"))["pools"][0]["fee_percent"] == "0.05"
     line = f"convert 25 ETH XOM --exact-output --to {payee.wallet.address}"
     assert "ETH > USD > XOM" in run(f"{line} --dry-run")
@@ -66,8 +66,8 @@ def test_the_export_explains_the_holdings_of_a_provider_and_sponsor(
     other = connect()
     provide(other)
     run("liquidity cover XOM-USD 1000")
-    run("liquidity reward XOM-USD ETH 0.5 --days 1")
-    assert "of cover" in run("liquidity add XOM-USD 0.45 2.2 --amount USD=200 --cover")
+    run("liquidity reward XOM-USD 0.5 ETH --days 1")
+    assert "of cover" in run("liquidity add XOM-USD 0.45 2.2 --amount 200 USD --cover")
     convert(other, 1_000, "XOM", "USD")
     assert "E677" in run("liquidity collect XOM-USD 2", code=1)
     outcry_node.advance(600, step=600)

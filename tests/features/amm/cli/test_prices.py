@@ -53,7 +53,7 @@ def test_offers_and_orders_get_the_same_warning(run, trader, connect, outcry):
         "order place XOM-USD buy 10 2",
     ):
         assert "You could lose about 9.9" in outcry(*line.split()).err
-    assert "50% above the index" in run("order place ETH-PERP buy 1 4500 --preview")
+    assert "50% above the index" in run("order place ETH-PERP buy 1 4500 --dry-run")
 
 
 @pytest.mark.parametrize("amount", ["all", "0.000001"])

@@ -20,19 +20,19 @@ from tests.features.crosschain.trader.scene import ONE, TURN_S, moves
 
 pytestmark = pytest.mark.long
 
-WITHDRAW = "withdraw USD 100 --to-chain solana"
+WITHDRAW = "withdraw 100 USD --to-chain solana"
 JOURNAL = "outcry-wallet.json.crosschain"
 
 
 def test_a_new_wallet_deposits_all_and_withdraws_it_to_another_address(desk):
     desk.side("new.json", Wallet.create())
     desk.enter(desk.maker.answering())
-    done = desk("wallet deposit USDC all --from solana --yes --wallet new.json")
+    done = desk("wallet deposit all USDC --from-chain solana --yes --wallet new.json")
     assert "cost      1 USD (0.10%)" in done.out
     assert "999 USD have arrived" in done.out
     assert "waiting for" in done.err
     to = desk.user.chain.address
-    result = desk(f"withdraw USD all --to-chain solana --to {to} --yes --json --wallet new.json")
+    result = desk(f"withdraw all USD --to-chain solana --to {to} --yes --json --wallet new.json")
     assert (result["state"], result["remarks"]) == ("completed", [])
     assert result["received"] == result["quote"]["get"] == {"amount": "998", "token": "USDC"}
     assert desk.call(desk.user.money) == (1_000, 1_998)
@@ -52,13 +52,16 @@ def test_nothing_is_requested_without_consent_or_above_the_cost_bound(desk):
         assert part in shown
     assert "--yes" in desk(WITHDRAW, 2).err
     assert "E066" in desk(f"{WITHDRAW} --yes --max-cost 0.5", 1).err
-    assert "gas" in desk("wallet deposit SOL all --from solana --yes", 2).err
+    assert "gas" in desk("wallet deposit all SOL --from-chain solana --yes", 2).err
     assert not Path(JOURNAL).exists()
 
 
 def test_missing_funds_are_reported_before_the_question(desk):
     desk.call(desk.maker.publish)
-    for line in "wallet deposit USDC 1001 --from solana", "withdraw USD 1001 --to-chain solana":
+    for line in (
+        "wallet deposit 1001 USDC --from-chain solana",
+        "withdraw 1001 USD --to-chain solana",
+    ):
         assert "1000 USD" in desk(line, 1).err
         (remark,) = desk(f"{line} --dry-run --json")["remarks"]
         assert "1000 USD" in remark
@@ -77,7 +80,10 @@ def test_quotes_and_solvers_are_listed_and_a_dearer_one_can_be_chosen(desk):
     assert address in desk("crosschain solvers").out
     assert desk(f"{WITHDRAW} --dry-run --json")["quote"]["solver"] != address
     assert desk(f"{WITHDRAW} --dry-run --json --solver {address}")["quote"]["solver"] == address
-    assert "in --solver" in desk(f"wallet deposit USDC 99 --from solana --solver {address}", 1).err
+    assert (
+        "in --solver"
+        in desk(f"wallet deposit 99 USDC --from-chain solana --solver {address}", 1).err
+    )
 
 
 def test_ctrl_c_says_what_is_open_and_cancel_undoes_it(desk):
@@ -122,8 +128,8 @@ def test_commands_warn_once_of_another_machines_lock_and_call_it_no_order(desk):
     assert warning.endswith("outcry crosschain resume")
     assert remark.startswith("100 USD are reserved in cross-chain locks")
     assert desk("risk --json")["in_orders"] == "0"
-    assert "order list" not in desk("account transfer USD all 1").out
-    done = desk("account transfer XOM all 1 --wallet solver.json")
+    assert "order list" not in desk("account transfer all USD --to 1").out
+    done = desk("account transfer all XOM --to 1 --wallet solver.json")
     assert "2000 XOM are reserved in solver bonds" in done.out
     assert "order list" not in done.out
     assert "outcry solver run" in done.err

@@ -11,8 +11,8 @@ from tests.features.crosschain.trader.scene import ONE
 
 pytestmark = pytest.mark.long
 
-DEPOSIT = "wallet deposit SOL 2 --from solana --dry-run"
-WITHDRAW = "withdraw USD 101 --to-chain solana"
+DEPOSIT = "wallet deposit 2 SOL --from-chain solana --dry-run"
+WITHDRAW = "withdraw 101 USD --to-chain solana"
 AT_200 = {"asset": "", "payment_max": str(25 * 10**9)}
 
 

@@ -102,7 +102,7 @@ def test_commands_trade_shares_and_prove_their_origin(run, alice, notes):
     assert redeemed["parts"] == [500_000_000, 200_000_000]
     assert "300000000" in run("fund holdings")
     assert "divested" in run("private history")
-    withdrawn = run(f"private withdraw USD 40 0x{STRANGER.hex()} --yes --json")["entry"]
+    withdrawn = run(f"private withdraw 40 USD --to 0x{STRANGER.hex()} --yes --json")["entry"]
     Path("list").write_text(alice.wallet.address)
     entries = {"purchase": bought - 1, "redemption": redeemed["entries"][0]}
     for kind, entry in entries.items():

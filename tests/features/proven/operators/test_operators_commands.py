@@ -92,7 +92,7 @@ def test_a_deployment_happens_once_and_its_draft_opens_markets_like_the_signed(n
     deploy = "deploy", "0x" + node.terms.location.contract.hex(), "--bond", 7, "--yes"
     assert "exists" in proven(*deploy, code=2)
     FILE.unlink()
-    assert proven(*deploy)["state"] == proven(*deploy, "--out", "again.toml")["state"] == 2
+    assert proven(*deploy)["state"] == proven(*deploy, "--output", "again.toml")["state"] == 2
     assert "the fee of XOM is empty" in proven("vote", FILE, "--yes", code=1)
     FILE.write_text(FILE.read_text().replace('""', '"1"'))
     proven("vote", FILE, "--yes")

@@ -104,15 +104,15 @@ def test_proven_markets_outlive_a_proved_foreign_block(operate, outcry, monkeypa
 
     run(
         "exit-kit",
-        "--rpc",
+        "--evm",
         node.evm,
         "--vault",
         f"0x{node.genesis.vault.hex()}",
         "--wallet",
         file,
-        "--directory",
+        "--dir",
         "kit",
     )
     shutil.rmtree(wallet.store("states").path())
-    done = outcry("exit", "--rpc", node.evm, "--kit", "kit", "--wallet", str(file))
+    done = outcry("exit", "--evm", node.evm, "--kit", "kit", "--wallet", str(file))
     assert (old.held(XOM), StateContract(chain, 2).held(USD)) == (0, 40 * 10**6), done.err

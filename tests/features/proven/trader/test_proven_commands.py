@@ -80,13 +80,15 @@ def test_a_trader_moves_once_despite_crashes_trades_and_leaves_without_nodes(
 
     with proven_copy(proven_template, tmp_path / "node") as node:
         join(node, run, monkeypatch)
-        assert "E105" in run("proven move USD 101", 1)
+        assert "E105" in run("proven move 101 USD", 1)
         move("USD 30")
         signed, wallet, proven = dollars(run)
         assert (round(signed), round(wallet), proven) == (70, 500, 30)
-        run(f"proven deposit XOM 10 {BOB}")
+        run(f"proven deposit 10 XOM {BOB}")
         run(f"proven order XOM-USD sell all 1.05 {BOB}")
-        (order,) = run("proven buy XOM-USD 2 1.1 --market --until final --json")["orders"]
+        (order,) = run("proven order XOM-USD buy 2 1.1 --lifetime ioc --until final --json")[
+            "orders"
+        ]
         assert (order["filled"], order["state"]) == ("2", "final")
         move("USD 10 --to signed")
         assert dollars(run) == (signed + 10, wallet, Decimal("17.89"))
@@ -101,10 +103,10 @@ def test_a_trader_moves_once_despite_crashes_trades_and_leaves_without_nodes(
         vault = run("status").partition("vault")[2].split()[0]
     with local_chain(node.layout.evm) as evm, DevChain(evm) as chain:
         monkeypatch.setenv("OUTCRY_EVM", evm)
-        assert "add --force" in run(f"exit --vault {vault} --rpc {evm} --dry-run")
+        assert "add --force" in run(f"exit --vault {vault} --evm {evm} --dry-run")
         assert "wait up to" in run("state exit", 3)
         chain.keep_ahead(2 * 86_400)
-        left = run(f"exit --vault {vault} --rpc {evm}")
+        left = run(f"exit --vault {vault} --evm {evm}")
     assert all(text in left for text in ("17.89", "1.996", "nothing is left"))
 
 
@@ -129,12 +131,12 @@ def test_refusals_name_a_step_that_fits_the_proven_ledger(
 ):
     with proven_copy(proven_template, tmp_path / "node", settings="[proven]\nprovers = 0") as node:
         join(node, run, monkeypatch)
-        run("proven deposit USD 50")
-        assert "50 USD are free\n  next: deposit" in run("proven buy XOM-USD 60 1", 1)
-        assert "outcry proven deposit" in run(f"proven transfer 0x{'12' * 20} USD 3", 1)
+        run("proven deposit 50 USD")
+        assert "50 USD are free\n  next: deposit" in run("proven order XOM-USD buy 60 1", 1)
+        assert "outcry proven deposit" in run(f"proven transfer 3 USD --to 0x{'12' * 20}", 1)
         assert "--operator" not in run("state balance")
-        run("withdraw USD all")
-        assert "signed ledger" in run("proven buy XOM-USD 1 1", 1)
+        run("withdraw all USD")
+        assert "signed ledger" in run("proven order XOM-USD buy 1 1", 1)
     assert "outcry state exit" in run("proven balance", 3)
 
 
@@ -143,20 +145,20 @@ def test_a_trader_learns_that_markets_wait_and_which_trades_are_void(
 ):
     with proven_copy(proven_template, tmp_path / "node", settings="[proven]\nprovers = 0") as node:
         join(node, run, monkeypatch)
-        run("proven deposit USD 50")
-        run(f"proven deposit XOM 10 {BOB}")
-        run(f"proven sell XOM-USD 5 1.05 --post-only {BOB}")
-        run("proven buy XOM-USD 2 1.05")
-        run("proven transfer 2 USD 3")
+        run("proven deposit 50 USD")
+        run(f"proven deposit 10 XOM {BOB}")
+        run(f"proven order XOM-USD sell 5 1.05 --lifetime post-only {BOB}")
+        run("proven order XOM-USD buy 2 1.05")
+        run("proven transfer 3 USD --to 2")
         with monkeypatch.context() as patch:
             dying.arm(patch.setattr, lambda: "the end" in dying.PASSED.read_text() and interrupt())
-            run("proven withdraw USD 4", 130)
+            run("proven withdraw 4 USD", 130)
         assert run("proven book XOM-USD --json")["asks"] == [["1.05", "3"]]
 
         node.advance(WAITING_S_MAX + 100, step=900)
         for line in "status", "market list", "proven status":
             assert "WAIT, because a block" in run(line)
-        assert "E788" in run("proven buy XOM-USD 1 1", 1)
+        assert "E788" in run("proven order XOM-USD buy 1 1", 1)
         run(f"proven cancel 1 {BOB}")
 
         node.advance(AGE_S_MAX - WAITING_S_MAX + 300, step=900)
@@ -167,10 +169,10 @@ def test_a_trader_learns_that_markets_wait_and_which_trades_are_void(
         assert "void" not in run("proven balance")
         assert "withdrawal of 4 USD" in run("proven history --void")
         assert "E943" in run("proven orders 1 --until final", 1)
-        assert "E944" in run("proven withdraw USD 4", 1)
+        assert "E944" in run("proven withdraw 4 USD", 1)
         rows = [row for row in run("export --json") if row["account"] == "proven"]
         assert [row for row in rows if not row["type"].startswith("pending ")] == []
-        run("proven withdraw USD 4 --another")
+        run("proven withdraw 4 USD --another")
         assert dollars(run)[2] == Decimal("45.99")
-        run("proven withdraw USD --force")
+        run("proven withdraw all USD --force")
         wait_until(lambda: "forced withdrawal of 45.99 USD" in run("proven history"))

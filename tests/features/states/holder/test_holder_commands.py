@@ -38,8 +38,8 @@ def test_traders_trade_and_leave_when_the_operator_is_gone(world, outcry, tmp_pa
         Wallet(party.secret, bytes(32)).save(name, "secret", light=True)
     (tmp_path / "terms.toml").write_text(TERMS)
     first = f"--contract 0x{world.address.hex()} --state 1"
-    assert state("alice", f"deposit USD 100 {first}")["account"] == 1
-    assert state("bob", f"deposit XOM 10 {first}")["account"] == 2
+    assert state("alice", f"deposit 100 USD {first}")["account"] == 1
+    assert state("bob", f"deposit 10 XOM {first}")["account"] == 2
     with running(world, tmp_path) as (_, client):
         at = f"--operator http://127.0.0.1:{client.base_url.port}"
         assert state("bob", f"status {at}")["markets"][0]["market"] == "XOM-USD"
@@ -49,13 +49,13 @@ def test_traders_trade_and_leave_when_the_operator_is_gone(world, outcry, tmp_pa
         )
         state("bob", f"cancel 1 {at}")
         for is_repeated in False, True:
-            assert state("alice", f"transfer 2 USD 5 {at}")["repeated"] is is_repeated
+            assert state("alice", f"transfer 5 USD --to 2 {at}")["repeated"] is is_repeated
         usd = state("alice", f"balance {at}")["balances"][USD]
         assert (usd["final"], usd["deposited"], usd["operator_free"]) == ("0", "100", "86.999")
         world.advance(700)  # which cuts the block
         wait_until(lambda: client.get("status").json()["final"])
     assert [one["final"] for one in state("alice", "orders")] == ["3.996 XOM", "5 USD"]
-    assert "E867" in state("alice", "withdraw USD 1", 3)
+    assert "E867" in state("alice", "withdraw 1 USD", 3)
     state("alice", "withdraw USD --force")
     assert steps("alice", "exit", 3) == ["forced", "waiting"]
     world.advance(DAY + 60)

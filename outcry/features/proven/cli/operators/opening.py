@@ -75,9 +75,7 @@ def deploy(
     ] = "0.0001",
     out: Annotated[
         Path,
-        typer.Option(
-            "--output", "--out", metavar="FILE", help="Where to write a draft of the terms."
-        ),
+        typer.Option("--output", metavar="FILE", help="Where to write a draft of the terms."),
     ] = TERMS_DEFAULT,
     successor: Annotated[
         bool,
