@@ -49,6 +49,7 @@ _CONTRADICTED = "one node says that it has failed, but the account's balances ha
 class SignedConversion(msgspec.Struct, frozen=True):
     """An envelope that may have been sent. `signer` is its network, account and trading key.
 
+    A node may have kept earlier signatures with its `nonce`, so `last_valid` is the highest of all.
     `held` are the token that it sells, and the account's proven units of that before; `owned` are
     those of the token that it buys. It `is_given_up` if nobody could tell whether it has traded.
     """
@@ -116,8 +117,9 @@ class OutcryExecutor:
 
         def store(wire: bytes) -> None:
             context.check()
-            signed = read_envelope(wire)
-            record = SignedConversion(self._signer, wire, signed.nonce, signed.last_valid, held)
+            signed = [read_envelope(one) for one in (wire, *intent.wires.values())]
+            last_valid = max(one.last_valid for one in signed)
+            record = SignedConversion(self._signer, wire, signed[0].nonce, last_valid, held)
             record = replace(record, owned=(bought, before.units(bought)))
             self._records.put(key, record)
 

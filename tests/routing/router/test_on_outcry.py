@@ -10,6 +10,7 @@ import trio
 
 from outcry.client import Trader, Wallet
 from outcry.client.envelopes.nonces import Nonces
+from outcry.client.envelopes.submission import SIGN_ATTEMPTS_MAX
 from outcry.client.faults import NodeUnreachable, OutcomeUnknown, RefusedByNode
 from outcry.client.store import RecordStore
 from outcry.routing import faults
@@ -29,7 +30,7 @@ from outcry.testing import local_node
 from tests.client.envelopes.test_payments import showing_outcome
 from tests.client.terms.trusting import accept_any
 from tests.lying.messages import answer
-from tests.lying.proxy import LyingNode
+from tests.lying.proxy import LyingNode, honest
 
 ONE, DOLLAR, LOT, GAS_MAX = 10**18, 10**6, 10**16, 4_000_000
 
@@ -257,6 +258,31 @@ async def test_a_proof_from_before_a_deposit_does_not_make_a_trade_look_failed(n
             with pytest.raises(OutcomeUnknown):
                 await program.executor.trade(program.context())
     assert not old
+
+
+@pytest.mark.long
+async def test_a_part_has_not_expired_while_an_earlier_signature_lives(node, tmp_path, monkeypatch):
+    """The node keeps a signature with a long life, and has the later ones signed as expired."""
+
+    def script(request):
+        if request.path == "/v1/status":
+            return answer(request.forward().json() | {"height": 0 if posted else node.height + 500})
+        posted.extend(request.envelopes)
+        if len(posted) > SIGN_ATTEMPTS_MAX + 2:  # the executor has looked at the proofs once
+            liar.script = honest
+            liar.deliver(posted[0])
+        return request.denied("E103") if request.envelopes else None
+
+    monkeypatch.setattr(on_outcry, "LIFETIME_BLOCKS", 2)
+    wallet, posted = node.wallet(XOM=10), []
+    async with Trader.connect(node.url, wallet) as trader:
+        await trader.confirm(await trader.authorize())
+    with LyingNode(node, script) as liar:
+        async with Trader.connect(liar.url, wallet) as trader:
+            program = Program(trader, tmp_path)
+            with pytest.raises(OutcomeUnknown):
+                await program.executor.trade(program.context())
+            assert await program.venue.free(program.xom) == 9 * ONE
 
 
 @pytest.mark.parametrize(("nonce", "reason"), [(5, "taken its nonce"), (6, "rejected")])
