@@ -6,7 +6,6 @@ Later slices make up for what a part has not traded, so proofs also bound the am
 """
 
 from contextlib import suppress
-from functools import partial
 from http import HTTPStatus
 
 import msgspec
@@ -132,7 +131,7 @@ class OutcryExecutor:
         held = action.token, before.units(action.token)
         intent = Intent(trader._submitter, [action], LIFETIME_BLOCKS, on_signed=store)
         try:
-            sent = await trader._renewing(partial(trader._submitter.submit, intent))
+            sent = await trader._submit_intent(intent)
         except ClientFault as fault:
             known = owner.key(self._signer[2])
             can_trade = known is not None and bool(known.scope & Scope.TRADE)
