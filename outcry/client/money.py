@@ -5,6 +5,7 @@ from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 
 import trio
+from msgspec import msgpack
 
 from outcry.answers.settlement import ClaimView, WithdrawalWait
 from outcry.client import amounts
@@ -24,7 +25,7 @@ from outcry.client.faults import (
 )
 from outcry.client.genesis import check_receiver, check_receivers
 from outcry.client.logs import get_logger
-from outcry.client.pending import PendingTransaction
+from outcry.client.orders.unconfirmed import Note
 from outcry.client.terms.guard import TermsGuard
 from outcry.client.transport.polling import poll
 from outcry.client.views import AccountView, Status
@@ -395,24 +396,24 @@ class Money(Withdrawing):
 
         Errors: `MalformedEnvelope`, `PaidToNobody`, `OversizedEnvelope`, `NotMainAccount`.
         """
-        encoded = await self._for_vault(actions)
-        mined = await self.chain.act(encoded)
-        return Submission(mined.envelope, 0, None, len(actions), mined.begun_ms)
+        sent, note = await self._insist_noted(actions)
+        note.settle()
+        return sent
 
     async def _insist_noted(
-        self, actions: Sequence[Action], wanted: str, *, another: bool
-    ) -> tuple[Submission, PendingTransaction]:
-        encoded = await self._for_vault(actions)
-        if another:
-            self.wallet.notes.left(wanted, another=True)
-        mined, record = await self.chain._request(encoded, wanted)
-        return Submission(mined.envelope, 0, None, len(actions), mined.begun_ms), record
-
-    async def _for_vault(self, actions: Sequence[Action]) -> bytes:
+        self, actions: Sequence[Action], wanted: str = "", *, another: bool = False
+    ) -> tuple[Submission, Note]:
         if self.address != self.wallet.account:
             raise NotMainAccount("the vault takes actions only for the wallet's main account")
         await self._terms.check(actions)
-        return encode_for_vault(self.genesis, await self._limits.limited_for_vault(actions))
+        encoded = encode_for_vault(self.genesis, await self._limits.limited_for_vault(actions))
+        if another:
+            self.wallet.notes.left(wanted, another=True)
+        request = await self.chain._request(encoded, wanted)
+        mined, record = request.mined, request.record
+        record.actions = len(msgpack.decode(request.actions))
+        sent = Submission(mined.envelope, 0, None, record.actions, mined.begun_ms)
+        return sent, Note(self.wallet.notes, record, is_request=True)
 
 
 def encode_for_vault(genesis: NetworkGenesis, actions: Sequence[Action]) -> bytes:

@@ -26,11 +26,11 @@ from outcry.client.pending import PendingTransaction
 from outcry.client.transport.polling import poll
 from outcry.client.wallet import Wallet
 from outcry.evm.payability import try_payment
-from outcry.evm.sending import RECEIPT_DEADLINE_S
+from outcry.evm.sending import RECEIPT_DEADLINE_S, fields_of
 from outcry.evm.steps import run_steps_async
 from outcry.exchange.types.network import NetworkGenesis, TokenContract
 from outcry.primitives.evm.anchors import keccak
-from outcry.primitives.evm.calldata import calldata
+from outcry.primitives.evm.calldata import arguments_in, calldata
 from outcry.primitives.evm.eip712 import TypedMessage
 from outcry.primitives.secp256k1 import checksum_address
 
@@ -98,6 +98,15 @@ class ChainStatistics:
     calls: int
     failed: int
     transactions: int
+
+
+@dataclass(frozen=True)
+class MinedRequest:
+    """A request in the vault's inbox. Its encoded `actions` are those of the call that began it."""
+
+    mined: Mined
+    actions: bytes
+    record: PendingTransaction
 
 
 class Chain:
@@ -293,13 +302,13 @@ class Chain:
 
     async def act(self, actions: bytes) -> Mined:
         """Send encoded actions for the wallet to the vault; see `Trader.insist`."""
-        mined, record = await self._request(actions)
-        self._wallet.notes.settle(record)
-        return mined
+        request = await self._request(actions)
+        self._wallet.notes.settle(request.record)
+        return request.mined
 
-    async def _request(self, actions: bytes, wanted: str = "") -> tuple[Mined, PendingTransaction]:
-        """`act`, whose caller ends or releases the record. `wanted` tells a repetition, in place of
-        the actions."""
+    async def _request(self, actions: bytes, wanted: str = "") -> MinedRequest:
+        """`act`, whose caller ends or releases the record. `wanted` identifies a repetition, in
+        place of the actions."""
         await self._pin.require()
         data = calldata(ACT, actions)
         done = await self._sent_once(self._genesis.vault, data, "request", wanted=wanted)
@@ -311,7 +320,8 @@ class Chain:
         except BaseException:
             self._sending.release(done)  # a repeated call asks again, and sends nothing
             raise
-        return mined, done.note
+        (sent,) = arguments_in(ACT, bytes.fromhex(fields_of(done.raw)["data"][2:]))
+        return MinedRequest(mined, sent, done.note)
 
     async def accumulator(self, entry: int) -> bytes:
         """Return the running hash of the vault's inbox after the given entry.

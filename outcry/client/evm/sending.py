@@ -43,6 +43,11 @@ class Done:
     begun_ms: int | None = None
 
     @property
+    def raw(self) -> bytes:
+        """The signed version that was mined."""
+        return next(raw for raw in self.note.signed if keccak(raw) == self.tx)
+
+    @property
     def is_success(self) -> bool:
         """Whether it did what it was to do."""
         return integer(self.receipt.get("status")) == 1

@@ -64,8 +64,8 @@ class Payments(Outcomes):
     @abstractmethod
     async def _insist_noted(
         self, actions: Sequence[Action], wanted: str, *, another: bool
-    ) -> tuple[Submission, PendingTransaction]:
-        """Send or resume a request through the vault, and go on holding its record."""
+    ) -> tuple[Submission, Note]:
+        """Send or resume a request through the vault, and go on holding its note."""
 
     @asynccontextmanager
     async def once(
@@ -94,9 +94,8 @@ class Payments(Outcomes):
         wanted, requested = self._wanted(purpose), self._requested(purpose)
         self._check_other_way(wanted if self._is_insisting else requested, another=another)
         if self._is_insisting:
-            sent, record = await self._insist_noted(actions, requested, another=another)
-            self.wallet.notes.count_actions(record, len(actions))
-            self._unconfirmed.add(sent.id, Note(self.wallet.notes, record))
+            sent, note = await self._insist_noted(actions, requested, another=another)
+            self._unconfirmed.add(sent.id, note)
             return sent
         actions = await self._prepared(actions)
 
@@ -301,8 +300,7 @@ class Payments(Outcomes):
         views = await self._submitter.delivery.views(identity)
         for height in {one.height for one in views if one.height and (one.rejections or one.code)}:
             shown = await self._proofs.rejections(identity, height)
-            is_request = note.records is self.wallet.notes  # which has no second turn
-            if shown.cover(note.record.actions) or (is_request and shown.codes):
+            if shown.cover(note.record.actions) or (note.is_request and shown.codes):
                 note.end()
                 return True
         return False

@@ -19,10 +19,14 @@ PaymentKey = Intent | bytes
 
 @dataclass(frozen=True)
 class Note:
-    """A payment's `record`, and the wallet's `records` that have it."""
+    """A payment's `record`, and the wallet's `records` that have it.
+
+    If it `is_request` to the vault, it has a single turn, so any refusal of the whole is final.
+    """
 
     records: PendingTransactions
     record: PendingTransaction
+    is_request: bool = False
 
     def release(self) -> None:
         """Leave it to a repetition."""

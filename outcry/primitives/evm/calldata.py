@@ -15,6 +15,13 @@ def calldata(signature: str, *arguments: Any) -> bytes:
     return selector(signature) + encode(types_in(signature), arguments)
 
 
+def arguments_in(signature: str, data: bytes) -> tuple[Any, ...]:
+    """The arguments with which `calldata` has made a call."""
+    from eth_abi.abi import decode
+
+    return decode(types_in(signature), data[SELECTOR_BYTES:])
+
+
 def selector(signature: str) -> bytes:
     """What every call of that function begins with."""
     return keccak(signature.encode())[:SELECTOR_BYTES]

@@ -6,10 +6,13 @@ import pytest
 
 from outcry.cli.connect import speak_through_vault
 from outcry.client import NotExecuted, OrderRejected, Wallet
+from outcry.client.evm.sending import Sending
+from outcry.client.faults import Unmined
 from outcry.client.orders.outcomes import Outcomes
 from outcry.client.synchronous import Trader
+from outcry.exchange.types.actions import Pay
 from outcry.testing import local_node
-from tests.client.envelopes.test_payments import Scene, denying, dollars_left
+from tests.client.envelopes.test_payments import DOLLAR, USD, Scene, denying, dollars_left
 from tests.lying.messages import answer
 from tests.lying.proxy import LyingNode, honest
 
@@ -97,6 +100,27 @@ def test_a_true_rejection_leaves_no_note(scene):
         with pytest.raises(OrderRejected):
             vault.confirm(vault.pay("USD", 2_000, scene.payee.account))
     assert scene.notes() == []
+
+
+def test_a_partial_rejection_stays_one_if_the_program_ended_while_it_was_mined(scene, monkeypatch):
+    async def time_out(*_):
+        raise Unmined(bytes(32), 1)
+
+    def pay(*actions):
+        with program(scene) as trader:
+            vault = trader.through_vault()
+            with vault.once(actions, purpose="invoice 7") as sent:
+                vault.confirm(sent)
+
+    small, large = (Pay(DOLLAR, dollars * USD, scene.payee.account) for dollars in (100, 5_000))
+    with monkeypatch.context() as patch:
+        patch.setattr(Sending, "_outcome", time_out)
+        with pytest.raises(Unmined):
+            pay(small, large)
+    for _ in range(2):
+        with suppress(OrderRejected):
+            pay(small)
+    assert scene.paid() == 100
 
 
 def test_a_conversion_is_resumed_although_its_quote_has_changed(scene, insist, monkeypatch):
