@@ -192,10 +192,10 @@ class Money(Withdrawing):
             await self._check_payable(action, status)
         if status is None or by_trading_key or not (by_owner or _has_signed_withdrawals(status)):
             if self._is_insisting:
-                self._check_other_way(self._purpose(action), another=another)
+                self._check_other_way(self._noted(self._purpose(action)), another=another)
             sending = self.once([action], purpose=purpose, another=another)
         else:
-            self._check_other_way(self._requested(purpose), another=another)
+            self._check_other_way(self._noted(self._requested(purpose)), another=another)
             sending = self._withdrawing_signed(action, status, another=another)
         async with sending as sent:
             yield sent

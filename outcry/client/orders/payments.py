@@ -91,9 +91,9 @@ class Payments(Outcomes):
         check_actions(list(actions))
         another |= self._command is not None and self._command[1]
         purpose = purpose or codec.encode(list(actions)).hex()
-        wanted, requested = self._wanted(purpose), self._requested(purpose)
-        self._check_other_way(wanted if self._is_insisting else requested, another=another)
         if self._is_insisting:
+            self._check_other_way(self._noted(self._wanted(purpose)), another=another)
+            requested = self._requested(purpose)
             sent, note = await self._insist_noted(actions, requested, another=another)
             self._unconfirmed.add(sent.id, note)
             return sent
@@ -101,18 +101,24 @@ class Payments(Outcomes):
 
         async def pay() -> Submission:
             async with self._unconfirmed.sending:
-                return await self._begin_or_resume(actions, wanted, another=another)
+                return await self._begin_or_resume(actions, purpose, another=another)
 
         return await (pay() if self._joiner is None else self._in_turn(self._joiner, actions, pay))
 
-    def _check_other_way(self, wanted: str, *, another: bool) -> None:
-        """Raise `PaymentInDoubt` if the same payment was begun through a node and is now to go
+    def _noted(self, *wanted: str) -> list[PendingTransaction]:
+        """The records of these payments, held or not. Both ways keep theirs in one folder."""
+        return [one for one in self.wallet.withdrawals.starting_with("") if one.wanted in wanted]
+
+    def _check_other_way(self, begun: list[PendingTransaction], *, another: bool) -> None:
+        """Raise `PaymentInDoubt` if the same payment was `begun` through a node and is now to go
         through the vault, or the reverse. The two ways share no nonce."""
-        notes, is_request = self.wallet.withdrawals, not self._is_insisting
-        if another:
-            (self.wallet.notes if is_request else notes).left(wanted, another=True)
-        elif begun := [one for one in notes.starting_with(wanted) if one.wanted == wanted]:
+        if not begun:
+            return
+        is_request = not self._is_insisting
+        if not another:
             raise PaymentInDoubt.by_other_way(begun[0].since_ms, through_vault=is_request)
+        notes = self.wallet.notes if is_request else self.wallet.withdrawals
+        notes.left(begun[0].wanted, another=True)
 
     async def _in_turn(
         self, joiner: Joiner, actions: Sequence[Action], pay: Callable[[], Awaitable[Submission]]
@@ -150,12 +156,15 @@ class Payments(Outcomes):
         return f"request to {self._wanted(purpose)}"
 
     async def _begin_or_resume(
-        self, actions: Sequence[Action], wanted: str, *, another: bool
+        self, actions: Sequence[Action], purpose: str, *, another: bool
     ) -> Submission:
         notes, submitter = self.wallet.withdrawals, self._submitter
+        wanted, requested = self._wanted(purpose), self._requested(purpose)
+        begun = self._noted(wanted, requested)
+        self._check_other_way([one for one in begun if one.wanted == requested], another=another)
         intent = Intent(submitter, tuple(actions), LIFETIME_BLOCKS)
         is_at_stake = any(map(self._is_at_stake, actions))
-        record = left = notes.left(wanted, another=another)
+        record = left = notes.left(wanted, another=another) if begun else None
         if left is None and is_at_stake:
             await self._check_covered(actions)
             await submitter.prove_count()  # else an earlier payment's nonce could pass for its own
