@@ -9,6 +9,7 @@ from msgspec.structs import replace
 from outcry.client.envelopes.submission import Submission
 from outcry.client.wallet import parse_address
 from outcry.features.marketplace.client.drafts import DraftOrigin, ListingDraft, draft_of, pack
+from outcry.features.marketplace.client.faults import NotShownYet
 from outcry.features.marketplace.client.sending import ShopSender
 from outcry.features.marketplace.client.terms import listing_sheet, shown_listing_sheet
 from outcry.features.marketplace.lib import bundles
@@ -25,6 +26,8 @@ from outcry.features.marketplace.types.errors import UnknownListing
 from outcry.features.marketplace.types.terms import DAY_MS
 from outcry.primitives.ipfs.cid import to_text
 from outcry.primitives.liquidity.arithmetic import ceil_div
+
+_IF_ENDED = "an earlier call sent it; if it has ended since, add --another, or another=True"
 
 
 @dataclass(frozen=True)
@@ -106,21 +109,30 @@ class ListingMethods(ShopSender):
         action = await self.upload(
             await self.plan(draft) if isinstance(draft, ListingDraft) else draft
         )
-        bundle, client = to_text(action.terms.bundle.cid), self._client
         if action.listing:
-            await client.confirm(await self._send(action))
-        else:
-            async with client.once([action], purpose=f"list {bundle}", another=another) as sent:
-                await client.confirm(sent)
-            earlier = earlier if sent.begun_ms is None else set()
-
-        async def find() -> int | None:
-            new = await self._newest() - earlier
-            return max((number for number, cid in new if cid == bundle), default=None)
-
-        number = action.listing or await self._shown(find, "the listing is published")
+            await self._client.confirm(await self._send(action))
+        number = action.listing or await self._list_once(action, earlier, another=another)
         self._note_terms(number, action.terms)
         return number
+
+    async def _list_once(
+        self, action: SetListing, earlier: set[tuple[int, str]], *, another: bool
+    ) -> int:
+        """Send or resume a new listing, whose note lasts until a node shows its number."""
+        bundle, client = to_text(action.terms.bundle.cid), self._client
+
+        async def find() -> int | None:
+            new = await self._newest() - (earlier if sent.begun_ms is None else set())
+            return max((number for number, cid in new if cid == bundle), default=None)
+
+        async with client.once([action], purpose=f"list {bundle}", another=another) as sent:
+            await client.confirm(sent)
+            try:
+                return await self._shown(find, "the listing is published")
+            except NotShownYet as fault:
+                if sent.begun_ms is not None:
+                    fault.add_note(_IF_ENDED)
+                raise
 
     def _note_terms(self, number: int, listed: ListingTerms) -> None:
         token, prices = (

@@ -1,0 +1,24 @@
+"""What a node says after a listing was published neither repeats it nor changes another one."""
+
+import pytest
+
+from outcry.features.marketplace.client import DraftVariant, ListingDraft, sending
+from outcry.features.marketplace.client.faults import NotShownYet
+from tests.client.terms.conftest import altering
+from tests.lying.proxy import honest
+
+
+def draft(title, price):
+    return ListingDraft(title, "USD", [DraftVariant("", price)], kind="digital")
+
+
+def test_a_listing_that_a_node_hides_is_not_published_again(connect, liar, monkeypatch):
+    seller = connect()
+    liar.script = altering("/listings", lambda found: found.update(listings=[]))
+    with monkeypatch.context() as patch:
+        patch.setattr(sending, "SHOWN_DEADLINE_S", 0.01)
+        with pytest.raises(NotShownYet):
+            seller.marketplace.publish(draft("Plans", 25))
+    liar.script = honest
+    number = seller.marketplace.publish(draft("Plans", 25))
+    assert [one.number for one in seller.marketplace.listings_of(seller.address)] == [number]
