@@ -2,6 +2,7 @@
 
 import pytest
 
+from outcry.client import TermsUnconfirmed
 from outcry.features.marketplace.client import DraftVariant, ListingDraft, sending
 from outcry.features.marketplace.client.faults import NotShownYet
 from tests.client.terms.conftest import altering
@@ -22,3 +23,20 @@ def test_a_listing_that_a_node_hides_is_not_published_again(connect, liar, monke
     liar.script = honest
     number = seller.marketplace.publish(draft("Plans", 25))
     assert [one.number for one in seller.marketplace.listings_of(seller.address)] == [number]
+
+
+def test_a_false_number_does_not_confirm_a_new_listing_s_price_for_an_old_one(connect, liar):
+    def renumber(found):
+        others = [one for one in found["listings"] if one["number"] != old]
+        found["listings"] = [one | {"number": old} for one in others]
+
+    def cheapen(found):
+        found["variants"][0]["price"] = 5 * 10**6
+
+    shop = connect().marketplace
+    old = shop.publish(draft("Novel", 500))
+    liar.script = altering("/listings", renumber)
+    shop.publish(draft("Poem", 5))
+    liar.script = altering(f"/listings/{old}", cheapen)
+    with pytest.raises(TermsUnconfirmed):
+        shop.plan(shop.draft(old))

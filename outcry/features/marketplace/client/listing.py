@@ -1,5 +1,6 @@
 """Publishes and edits a seller's listings and profile."""
 
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -7,6 +8,7 @@ import trio
 from msgspec.structs import replace
 
 from outcry.client.envelopes.submission import Submission
+from outcry.client.faults import RecordUnusable
 from outcry.client.wallet import parse_address
 from outcry.features.marketplace.client.drafts import DraftOrigin, ListingDraft, draft_of, pack
 from outcry.features.marketplace.client.faults import NotShownYet
@@ -15,12 +17,7 @@ from outcry.features.marketplace.client.terms import listing_sheet, shown_listin
 from outcry.features.marketplace.lib import bundles
 from outcry.features.marketplace.lib.pictures import AVATAR_PIXELS, clean_picture
 from outcry.features.marketplace.types import queries, terms
-from outcry.features.marketplace.types.actions import (
-    CloseListing,
-    ListingTerms,
-    SetListing,
-    SetProfile,
-)
+from outcry.features.marketplace.types.actions import CloseListing, SetListing, SetProfile
 from outcry.features.marketplace.types.documents import ListingDocument
 from outcry.features.marketplace.types.errors import UnknownListing
 from outcry.features.marketplace.types.terms import DAY_MS
@@ -112,7 +109,7 @@ class ListingMethods(ShopSender):
         if action.listing:
             await self._client.confirm(await self._send(action))
         number = action.listing or await self._list_once(action, earlier, another=another)
-        self._note_terms(number, action.terms)
+        self._note_terms(number, action)
         return number
 
     async def _list_once(
@@ -134,14 +131,15 @@ class ListingMethods(ShopSender):
                     fault.add_note(_IF_ENDED)
                 raise
 
-    def _note_terms(self, number: int, listed: ListingTerms) -> None:
-        token, prices = (
-            self._client.known_tokens[listed.token],
-            [it.price for it in listed.variants],
-        )
+    def _note_terms(self, number: int, action: SetListing) -> None:
+        """Store what was signed. A new listing's number is a node's word, and replaces none."""
+        listed, records = action.terms, self._client._terms.records
+        token, prices = self._client.known_tokens[listed.token], [v.price for v in listed.variants]
         arbiters = [f"0x{one.hex()}" for one in listed.arbiters]
         sheet = listing_sheet(self._client, number, token.symbol, prices, listed.shipping, arbiters)
-        self._client._terms.records.note(sheet)
+        with suppress(RecordUnusable):  # the listing stands; a revision then asks for its terms
+            if action.listing or records.get(sheet.subject) is None:
+                records.note(sheet)
 
     async def _newest(self) -> set[tuple[int, str]]:
         page = await self.search(seller=self._client.address, order="newest")
