@@ -3,7 +3,7 @@
 import sys
 import time
 from collections.abc import AsyncIterator, Iterator
-from contextlib import asynccontextmanager, contextmanager
+from contextlib import asynccontextmanager, contextmanager, nullcontext
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar
 
@@ -280,18 +280,17 @@ async def open_trader(
         confirm_limit=confirm_limit,
         approve_terms=ask_about_terms if sys.stdin.isatty() else None,
     ) as trader:
-        note_payments(trader)
         await warn_by_node(trader)
+        acting, number = trader, 0
         if _VAULT_ENDPOINTS:
-            yield trader.through_vault()
+            acting = trader.through_vault()
         elif not is_number(account):
-            yield trader.acting_for(await address_of(trader, account))
+            acting = trader.acting_for(await address_of(trader, account))
         elif number := int(account):
-            subaccount = trader.subaccount(number)
-            with _may_be_unopened(number, subaccount.address):
-                yield subaccount
-        else:
-            yield trader
+            acting = trader.subaccount(number)
+        note_payments(acting)
+        with _may_be_unopened(number, acting.address) if number else nullcontext():
+            yield acting
 
 
 @contextmanager

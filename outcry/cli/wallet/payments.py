@@ -9,14 +9,17 @@ arguments. The note stays until the result is printed.
 """
 
 import inspect
-from collections.abc import Callable
-from contextlib import ExitStack
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import wraps
 from typing import TYPE_CHECKING, Annotated, Any, TypeVar, cast
 
 import typer
+
+from outcry.cli.output import instant
+from outcry.primitives.faults import Fault
 
 if TYPE_CHECKING:
     from outcry.client import Trader
@@ -83,3 +86,24 @@ def note_payments(trader: "Trader") -> None:
             running.until_told.enter_context(notes.keeping_settled())
         if running.purpose:
             trader._command = running.purpose, running.another
+            if (begun_ms := trader._command_begun_ms()) is not None:
+                running.until_told.enter_context(_recalling(trader, begun_ms))
+
+
+@contextmanager
+def _recalling(trader: "Trader", begun_ms: int) -> Iterator[None]:
+    """Mention an earlier run in each error that leaves its note.
+
+    That run may have caused the error, such as by spending the balance, and the error's advice to
+    change an amount would make a second payment.
+    """
+    try:
+        yield
+    except Fault as fault:
+        with suppress(Fault):
+            if trader._command_begun_ms() == begun_ms:
+                fault.add_note(
+                    f"the same command was started at {instant(begun_ms)}, and may have been "
+                    "executed; check your balance before you give it with other arguments"
+                )
+        raise

@@ -109,6 +109,13 @@ class Payments(Outcomes):
         """The records of these payments, held or not. Both ways keep theirs in one folder."""
         return [one for one in self.wallet.withdrawals.starting_with("") if one.wanted in wanted]
 
+    def _command_begun_ms(self) -> int | None:
+        """When an earlier run began what the running command would resume, if one did."""
+        if self._command is None or self._command[1]:
+            return None
+        begun = self._noted(self._wanted(self._command[0]), self._requested(self._command[0]))
+        return min((one.since_ms for one in begun), default=None)
+
     def _check_other_way(self, begun: list[PendingTransaction], *, another: bool) -> None:
         """Raise `PaymentInDoubt` if the same payment was `begun` through a node and is now to go
         through the vault, or the reverse. The two ways share no nonce."""
