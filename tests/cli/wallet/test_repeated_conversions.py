@@ -36,3 +36,17 @@ def test_a_repetition_that_fails_early_says_that_the_first_run_may_have_converte
     assert "no route" in refused.err
     assert "may have been executed" in refused.err
     assert dollars_left(scene) == 800
+
+
+def test_a_limit_that_the_quote_misses_is_refused_before_anything_is_signed(scene, outcry):
+    for line in "100 USD XOM --limit 101", "50 USD XOM --exact-output --limit 49":
+        refused = outcry("convert", *line.split())
+        assert "E680" in refused.err
+        assert "--limit" in refused.err
+        assert "slippage" not in refused.err
+    assert scene.liar.captured == {}
+
+
+def test_a_repetition_is_resumed_although_the_quote_now_misses_its_limit(scene, outcry):
+    assert repeated(scene, outcry, "convert 100 USD XOM --limit 95").code == 0
+    assert (dollars_left(scene), scene.notes()) == (900, [])

@@ -22,6 +22,7 @@ from outcry.features.amm.cli.sending import run_sending
 
 if TYPE_CHECKING:
     from outcry.client import Submission, Trader
+    from outcry.features.amm.client.routing import Quote
 
 app = App()
 
@@ -74,6 +75,8 @@ def convert(
             limit=limit,
         )
         result = {"quote": quote_fields(trader, quote)}
+        if limit is not None and trader._command_begun_ms() is None:
+            _check_limit(quote, result["quote"])
         if not is_approved(options, quote_lines(result["quote"]), quote):
             return result
         sent = await (pools.convert(quote) if payee is None else pools.pay(quote, payee))
@@ -92,6 +95,18 @@ def convert(
         return f"{money_text(result['gave'])} converted into {money_text(result['got'])}{paid}"
 
     run_sending(options, work, done)
+
+
+def _check_limit(quote: "Quote", shown: Fields) -> None:
+    """Raise `SlippageExceeded` if the quote itself misses the user's limit."""
+    from outcry.features.amm.types.errors import SlippageExceeded
+
+    if quote.got < quote.bounds.get or quote.given > quote.bounds.give:
+        change = "raise" if quote.bounds.is_exact_output else "lower"
+        raise SlippageExceeded(
+            f"{money_text(shown['give'])} would bring {money_text(shown['get'])}, which misses "
+            f"your limit; {change} --limit, or wait for a better price"
+        )
 
 
 async def _traded(trader: "Trader", sent: "Submission") -> Fields:
