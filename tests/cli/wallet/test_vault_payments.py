@@ -51,9 +51,9 @@ def program(scene):
 
 
 def rejecting(request):
-    if request.path.startswith("/v1/envelopes/") and (real := request.forward()).status == 200:
-        return answer(real.json() | {"rejections": [[0, "E105"]]})
-    return None
+    real = request.forward()
+    is_outcome = request.path.startswith("/v1/envelopes/") and real.status == 200
+    return answer(real.json() | {"rejections": [[0, "E105"]]}) if is_outcome else real
 
 
 def test_a_false_rejection_does_not_make_a_repetition_pay_again(scene, insist, paying):
