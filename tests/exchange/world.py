@@ -13,6 +13,7 @@ from outcry.exchange import (
     Observation,
     admit,
 )
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import NOBODY, Scope, sign_authorization, sign_envelope
 from outcry.exchange.snapshots import restore, take
 from outcry.exchange.types.actions import Action, Lifetime, Place, SelfTrade, Side
@@ -49,6 +50,11 @@ def make_genesis(**changes: Any) -> ExchangeGenesis:
         "vault_version": 3,
     }
     return ExchangeGenesis(**(given | changes))
+
+
+def context_of(market: Market) -> ExchangeContext:
+    """The parts of an exchange with one market, for tests that drive its engine without blocks."""
+    return Exchange(make_genesis(markets=[market]), NETWORK).context
 
 
 def place(side: Side, price: int, size: int, **changes: Any) -> Place:

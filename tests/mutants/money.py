@@ -39,15 +39,15 @@ def changed(*changes: tuple[str, str]) -> AbstractContextManager[None]:
     return patched((outcry.exchange.context, "Engine", module.Engine))
 
 
-def round_every_fee_up() -> AbstractContextManager[None]:
+def round_every_fee() -> AbstractContextManager[None]:
     return changed(
         (
             "maker_fee, maker.carry = carried // PPM, carried % PPM",
-            "maker_fee, maker.carry = carried // PPM, _ROUND_UP",
+            "maker_fee, maker.carry = carried // PPM, 0",
         ),
         (
             "taker_fee, carry = carry // PPM, carry % PPM",
-            "taker_fee, carry = carry // PPM, _ROUND_UP",
+            "taker_fee, carry = carry // PPM, 0",
         ),
     )
 
@@ -89,10 +89,10 @@ def credit_what_was_consumed() -> AbstractContextManager[None]:
 
 MUTANTS = [
     Mutant(
-        "fee-rounded-up-per-fill",
-        "Every fill's fee is rounded up by itself, so many small fills cost more than one.",
+        "fee-rounded-per-fill",
+        "Every fill's fee is rounded down by itself, so many small fills cost less than one.",
         "docs/trading/fees.md",
-        round_every_fee_up,
+        round_every_fee,
         Trading(),
         "fees",
     ),

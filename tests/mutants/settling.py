@@ -15,7 +15,7 @@ from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX, WithdrawalQueue
 from outcry.exchange.types.actions import Transfer, Withdraw
 from outcry.exchange.types.faults import StateCorrupt
-from tests.exchange.world import ALL, BASE, Trader, World, buy
+from tests.exchange.world import ALL, BASE, FREE_PAYOUTS, Trader, World, buy
 from tests.mutants.engines import BySeed, Finding
 from tests.mutants.registry import Mutant, patched
 
@@ -46,7 +46,7 @@ class Settling(BySeed):
 
 def _world() -> tuple[World, list[Trader]]:
     traders = [Trader(number) for number in range(10, 16)]
-    world = World(funded=False)
+    world = World(funded=False, tokens=FREE_PAYOUTS)
     for trader in traders:
         world.chain.add(trader.address, BASE, UNITS)
     world.run(*(trader.authorize(ALL) for trader in traders), report=world.chain.entries)

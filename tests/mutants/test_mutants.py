@@ -203,7 +203,7 @@ def test_the_command_names_them_and_refuses_others(monkeypatch, capsys):
 
 def test_the_command_writes_its_verdicts(monkeypatch, tmp_path):
     path = tmp_path / "verdicts.json"
-    arguments = ["mutants", "--only", "fee-rounded-up-per-fill", "--json", str(path)]
+    arguments = ["mutants", "--only", "fee-rounded-per-fill", "--json", str(path)]
     monkeypatch.setattr("sys.argv", arguments)
     assert main() == 0
     assert b'"caught": 1' in path.read_bytes()

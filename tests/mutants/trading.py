@@ -9,12 +9,12 @@ import random
 from collections import defaultdict
 from dataclasses import dataclass
 
-import outcry.exchange.context
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.types.actions import CancelAll, Lifetime, Place, SelfTrade, Side
 from outcry.exchange.types.events import Event, Filled
 from outcry.exchange.types.faults import ActionFault
 from outcry.exchange.types.genesis import PPM, Market
+from tests.exchange.world import context_of
 from tests.mutants.engines import BySeed, Finding
 
 ACTIONS = 200
@@ -61,9 +61,8 @@ class _Book:
         for account in self.accounts:
             for wallet in account.wallets:
                 wallet.free = FUNDS_UNITS
-        self._fees = Account(9, b"f" * 20, 2)
-        # The class that the exchange itself would use now.
-        self.engine = outcry.exchange.context.Engine([MARKET], self._fees)
+        context = context_of(MARKET)
+        self._fees, self.engine = context.fee_collector, context.engine
         self._events: list[Event] = []
 
     def place(self, account: Account, side: Side, price: int, size: int) -> None:
@@ -111,7 +110,7 @@ class _Book:
                 paid[event.taker] += event.taker_fee
                 paid[event.maker] += event.maker_fee
         for order, units in received.items():
-            due = -(-units * MARKET.taker_ppm // PPM)  # makers pay the same rate here
+            due = units * MARKET.taker_ppm // PPM  # makers pay the same rate here
             if paid[order] != due:
                 return f"order {order} paid {paid[order]} on {units} units, {due} are due"
         return ""

@@ -1,7 +1,7 @@
 """An order book that is too slow to use and too plain to be wrong.
 
 One list of resting orders, searched from start to end each time; whether a fill-or-kill order
-fills, or another can be replaced, is found by trying it on a copy. Fees are ceil(received so far)
+fills, or another can be replaced, is found by trying it on a copy. Fees are floor(received so far)
 less charged so far.
 """
 
@@ -32,7 +32,7 @@ class Resting:
 
     def charge(self, units: int, ppm: int) -> int:
         self.due += units * ppm
-        fee = -(-self.due // PPM) - self.charged
+        fee = self.due // PPM - self.charged
         self.charged += fee
         return fee
 

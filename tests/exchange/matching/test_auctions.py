@@ -5,8 +5,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.exchange.matching.auctions import clear
-from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX, Engine
-from outcry.exchange.money.accounts import Account
+from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.types.actions import Cancel, Lifetime, Place, SelfTrade, Side
 from outcry.exchange.types.events import Closed, Event, Filled, Placed
 from outcry.exchange.types.genesis import PPM, Market, MarketRules
@@ -19,7 +18,7 @@ from tests.exchange.matching.test_engine_invariants import (
     ask_reference,
     funded,
 )
-from tests.exchange.world import BASE, QUOTE, World, buy, codes, sell
+from tests.exchange.world import BASE, QUOTE, World, buy, codes, context_of, sell
 
 AUCTION_MS = 100
 RULES = MarketRules(auction_ms=AUCTION_MS)
@@ -75,8 +74,8 @@ def test_levels_that_do_not_trade_are_not_looked_at():
 
 @given(flows)
 def test_the_engine_holds_the_auctions_of_the_slow_book(flow):
-    accounts, fees = funded(), Account(9, b"f" * 20, 2)
-    engine = Engine([MARKET], fees)
+    context = context_of(MARKET)
+    accounts, fees, engine = funded(), context.fee_collector, context.engine
     slow = ReferenceAuction(MARKET, [list(FUNDS) for _ in accounts])
     limits: dict[int, tuple[Side, int]] = {}
     for step in flow:
@@ -117,7 +116,7 @@ def check_fills(fills: list[Filled], limits: dict[int, tuple[Side, int]]) -> Non
 @given(st.lists(st.integers(1, 50), min_size=1, max_size=12), st.sampled_from(Side))
 def test_many_fills_cost_what_one_fill_costs(sizes, side):
     one, many = funded(2, [10**12, 10**12])
-    engine = Engine([MARKET], Account(9, b"f" * 20, 2))
+    engine = context_of(MARKET).engine
     other = side.opposite
     rest = (Lifetime.GTC, SelfTrade.CANCEL_RESTING, "")
     engine.place(one, Place(0, side, 5, sum(sizes), *rest), bytes(32))
@@ -126,7 +125,7 @@ def test_many_fills_cost_what_one_fill_costs(sizes, side):
         engine.hold_auction(engine.books[0])
     fills = [event for event in engine.drain() if isinstance(event, Filled)]
     received = sum(sizes) * 7 if side is Side.BUY else sum(sizes) * 5 * 3
-    assert sum(fill.maker_fee for fill in fills) == -(-received * MARKET.maker_ppm // PPM)
+    assert sum(fill.maker_fee for fill in fills) == received * MARKET.maker_ppm // PPM
 
 
 @pytest.fixture

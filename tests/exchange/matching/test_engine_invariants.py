@@ -23,6 +23,7 @@ from outcry.exchange.types.events import Closed, Event, Filled, Placed, Replaced
 from outcry.exchange.types.faults import ActionFault
 from outcry.exchange.types.genesis import PPM, Market
 from tests.exchange.matching.reference_book import ReferenceBook, Refusal
+from tests.exchange.world import context_of
 
 MARKET = Market("A-B", 0, 1, 7, 3, 1_237, 23_456)
 ACCOUNTS = 3
@@ -164,8 +165,8 @@ class BothBooks:
     """The engine and the slow book, which are asked the same and must answer the same."""
 
     def __init__(self) -> None:
-        self.accounts, self.fees = funded(), Account(9, b"f" * 20, 2)
-        self.engine = Engine([MARKET], self.fees)
+        context = context_of(MARKET)
+        self.accounts, self.fees, self.engine = funded(), context.fee_collector, context.engine
         self.slow = ReferenceBook(MARKET, [list(FUNDS) for _ in self.accounts])
 
     def ask(self, number: int, action: Action) -> str:
@@ -197,8 +198,8 @@ def test_the_engine_does_what_the_slow_book_does(flow):
 
 @given(flows)
 def test_money_is_conserved_and_never_negative(flow):
-    accounts, fees = funded(), Account(9, b"f" * 20, 2)
-    engine = Engine([MARKET], fees)
+    context = context_of(MARKET)
+    accounts, fees, engine = funded(), context.fee_collector, context.engine
     for number, action in flow:
         ask_engine(engine, accounts[number], action)
         for token in (0, 1):
@@ -210,7 +211,7 @@ def test_money_is_conserved_and_never_negative(flow):
 @given(flows)
 def test_levels_queues_and_accounts_agree_about_the_open_orders(flow):
     accounts = funded()
-    engine = Engine([MARKET], Account(9, b"f" * 20, 2))
+    engine = context_of(MARKET).engine
     for number, action in flow:
         ask_engine(engine, accounts[number], action)
     book, queued = engine.books[0], {}
@@ -242,7 +243,7 @@ def fees_of(sizes: list[int], market: Market, split_side: Side) -> tuple[int, in
     """(fee on the whole order, fees on the order that fills in parts) in the token received."""
     rich = [10**12, 10**12]
     one, many = funded(2, rich)
-    engine = Engine([market], Account(9, b"f" * 20, 2))
+    engine = context_of(market).engine
     other = split_side.opposite
     for size in sizes:
         order = Place(0, other, 5, size, Lifetime.GTC, SelfTrade.CANCEL_RESTING, "")
@@ -259,7 +260,7 @@ def test_a_taker_pays_for_many_fills_what_one_fill_costs(sizes, rate, side):
     market = Market("A-B", 0, 1, 7, 3, *rate)
     fee, lots = fees_of(sizes, market, side)
     received = lots * 7 if side is Side.BUY else lots * 5 * 3
-    assert fee == -(-received * rate[1] // PPM)
+    assert fee == received * rate[1] // PPM
     assert fees_of([sum(sizes)], market, side)[0] == fee
 
 
@@ -267,7 +268,7 @@ def test_a_taker_pays_for_many_fills_what_one_fill_costs(sizes, rate, side):
 def test_a_maker_pays_for_many_fills_what_one_fill_costs(sizes, rate, side):
     market = Market("A-B", 0, 1, 7, 3, *rate)
     maker, taker = funded(2, [10**12, 10**12])
-    engine = Engine([market], Account(9, b"f" * 20, 2))
+    engine = context_of(market).engine
     other = side.opposite
     rest = Place(0, side, 5, sum(sizes), Lifetime.GTC, SelfTrade.CANCEL_RESTING, "")
     engine.place(maker, rest, SOURCE)
@@ -276,19 +277,19 @@ def test_a_maker_pays_for_many_fills_what_one_fill_costs(sizes, rate, side):
         engine.place(taker, take, SOURCE)
     fills = [event for event in engine.drain() if isinstance(event, Filled)]
     received = sum(sizes) * 7 if side is Side.BUY else sum(sizes) * 5 * 3
-    assert sum(fill.maker_fee for fill in fills) == -(-received * rate[0] // PPM)
+    assert sum(fill.maker_fee for fill in fills) == received * rate[0] // PPM
     for fill in fills:
         units = fill.size * 7 if side is Side.BUY else fill.size * 5 * 3
         assert 0 <= fill.maker_fee <= units
 
 
-def test_an_order_that_takes_and_then_rests_is_rounded_up_once():
+def test_an_order_that_takes_and_then_rests_is_rounded_down_once():
     market = Market("A-B", 0, 1, 1, 1, 100_000, 50_000)
     first, second = funded(2, [100, 100])
-    engine = Engine([market], Account(9, b"f" * 20, 2))
+    engine = context_of(market).engine
     gtc = (Lifetime.GTC, SelfTrade.CANCEL_RESTING, "")
-    engine.place(second, Place(0, Side.SELL, 1, 3, *gtc), SOURCE)
-    engine.place(first, Place(0, Side.BUY, 1, 8, *gtc), SOURCE)  # takes 3: 0.15, charged 1
-    engine.place(second, Place(0, Side.SELL, 1, 5, *gtc), SOURCE)  # 5 at 0.1: 0.65 in all
+    engine.place(second, Place(0, Side.SELL, 1, 12, *gtc), SOURCE)
+    engine.place(first, Place(0, Side.BUY, 1, 17, *gtc), SOURCE)  # takes 12: 0.6, charged 0
+    engine.place(second, Place(0, Side.SELL, 1, 5, *gtc), SOURCE)  # 5 at 0.1: 1.1 in all
     fills = [event for event in engine.drain() if isinstance(event, Filled)]
-    assert [fills[0].taker_fee, fills[1].maker_fee] == [1, 0]
+    assert [fills[0].taker_fee, fills[1].maker_fee] == [0, 1]

@@ -46,9 +46,9 @@ def rules(draw):
     return make_rules(**parts, fund_ppm=draw(st.integers(1, PPM)))
 
 
-def run(rules, brought, trades):
+def run(rules, brought, trades, market=MARKET):
     """The world after all that, and its trades block by block as (day, tiers before, trade)."""
-    world, told = FeeWorld(rules, markets=[MARKET]), []
+    world, told = FeeWorld(rules, markets=[market]), []
     for trader, referrer in zip(world.traders, brought, strict=True):
         world.run(trader.envelope(Refer(world.traders[referrer].address)))
     for maker, taker, price, lots, after_ms in trades:
@@ -101,10 +101,25 @@ def test_everybody_gets_the_floor_of_what_he_earned(rules, brought, trades):
 @settings(max_examples=40)
 @given(rules(), trades)
 @pytest.mark.long
-def test_the_tier_is_that_of_thirty_days_and_sets_the_rate(rules, trades):
-    world, told = run(rules, (0, 1, 2), trades)
+def test_the_tier_sets_the_rate(rules, trades):
+    _, told = run(rules, (0, 1, 2), trades)
     makers = rates(MARKET.maker_ppm, [tier.maker_discount_ppm for tier in rules.tiers])
     takers = rates(MARKET.taker_ppm, [tier.taker_discount_ppm for tier in rules.tiers])
+    for _, tiers, events in told:
+        (fill,) = [event for event in events if isinstance(event, Filled)]
+        quote, base = fill.size * fill.price * 3, fill.size * 7
+        assert fill.maker_fee == quote * makers[tiers[fill.maker_account]] // PPM
+        assert fill.taker_fee == base * takers[tiers[fill.taker_account]] // PPM
+
+
+@settings(max_examples=40)
+@given(volumes, trades)
+@pytest.mark.long
+def test_the_tier_is_that_of_thirty_days(steps, trades):
+    """Volume counts as far as it has paid fees, and in this market each trade pays for all."""
+    market = Market("A-B", BASE, QUOTE, 7, 10, 100_000, 100_000)
+    rules = make_rules(tiers=[FeeTier(3 * volume, 0, 0) for volume in steps])
+    world, told = run(rules, (0, 1, 2), trades, market)
     traded = []
     for day, tiers, events in told:
         for trader in world.traders:
@@ -112,9 +127,7 @@ def test_the_tier_is_that_of_thirty_days_and_sets_the_rate(rules, trades):
             # `tiers` are from before this block: those of the day of the trade before it
             assert tiers[trader.address] == sum(tier.volume <= volume for tier in rules.tiers)
         (fill,) = [event for event in events if isinstance(event, Filled)]
-        quote, base = fill.size * fill.price * 3, fill.size * 7
-        assert fill.maker_fee == -(-quote * makers[tiers[fill.maker_account]] // PPM)
-        assert fill.taker_fee == -(-base * takers[tiers[fill.taker_account]] // PPM)
+        quote = fill.size * fill.price * market.tick_units
         traded += [(day, who, quote) for who in (fill.maker_account, fill.taker_account)]
         traded = [item for item in traded if item[0] > day - DAYS]
 

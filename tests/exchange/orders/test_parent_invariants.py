@@ -2,6 +2,7 @@
 
 from collections import Counter
 from contextlib import ExitStack
+from itertools import cycle
 from random import Random
 from unittest.mock import patch
 
@@ -16,7 +17,7 @@ from outcry.exchange.types import actions
 from outcry.exchange.types.events import ChildPlaced, Event, Filled, ParentEnded, ParentStarted
 from outcry.exchange.types.genesis import PPM
 from tests.exchange.orders.test_trigger_invariants import MARKET, Flow, play, random_flow
-from tests.exchange.world import World, buy, sell
+from tests.exchange.world import Trader, World, buy, sell
 
 BOUNDS = [
     (triggers, "TRIGGERED_ORDERS_PER_BLOCK_MAX"),
@@ -24,6 +25,9 @@ BOUNDS = [
     (participation, "CHILD_ORDERS_PER_BLOCK_MAX"),
     (all_or_none, "TRIES_PER_BLOCK_MAX"),
 ]
+_FOLLOWING = actions.Participate(buy(5, 4, lifetime=actions.Lifetime.IOC), 500_000, 60_000)
+TWO_FOLLOWERS: Flow = [[(0, [sell(5, 9)]), (1, [_FOLLOWING]), (2, [_FOLLOWING, buy(5, 4)])]]
+"""The second owner's order follows the third one's trade; the third one's has nothing to follow."""
 
 
 def flow_with_parents(seed: int) -> Flow:
@@ -51,44 +55,50 @@ def flow_with_parents(seed: int) -> Flow:
 seeds = st.integers(0, 2**64 - 1)
 
 
-def play_slowly(world: World, flow: Flow) -> list[Event]:
-    """As `play`, with a second between blocks, and two blocks of silence at the end."""
+def play_slowly(world: World, people: list[Trader], flow: Flow) -> list[Event]:
+    """As `play`, with a second between blocks, and two blocks of silence at the end.
+
+    The people take turns: an order follows only the trades between two others.
+    """
     events: list[Event] = []
+    turns = cycle(people)
     for block in [*flow, [], []]:
-        said = [(world.alice, world.bob)[who].envelope(*asked) for who, asked in block]
+        said = [next(turns).envelope(*asked) for _, asked in block]
         events += world.run(*said, time_ms=world.exchange.time_ms + 1_000).events
     return events
 
 
 def difference(flow: Flow, most: int = 1_000) -> str:
     """What a parent did that none may, if a block does no more than `most`; empty if none did."""
-    world = World(markets=[MARKET])
+    world, people = World(markets=[MARKET], funded=False), [Trader(n) for n in (1, 2, 3)]
+    world.endow(*people)
     with ExitStack() as stack:
         for module, name in BOUNDS:
             stack.enter_context(patch.object(module, name, most))
-        events = play_slowly(world, flow)
+        events = play_slowly(world, people, flow)
     asked = {e.order: e.action for e in events if isinstance(e, ParentStarted)}
     parent_of = {e.child: e.order for e in events if isinstance(e, ChildPlaced)}
     ended = {e.order: e.reason for e in events if isinstance(e, ParentEnded)}
-    traded, volume, begin = Counter[int](), 0, {}
+    traded, followed, owners = Counter[int](), Counter[int](), {}
     for event in events:
         if isinstance(event, ParentStarted):
-            begin[event.order] = volume
+            owners[event.order] = event.account
         elif isinstance(event, Filled):
             traded.update({parent_of.get(event.maker, 0): event.size})
             traded.update({parent_of.get(event.taker, 0): event.size})
             if not isinstance(asked.get(parent_of.get(event.taker, 0)), actions.Participate):
-                volume += event.size
+                parties = event.maker_account, event.taker_account
+                followed.update({n: event.size for n, one in owners.items() if one not in parties})
     for number, action in asked.items():
         lots, size = traded[number], action.order.size
         if lots > size or (ended.get(number) == "filled" and lots < size):
             return f"order {number} of {size} lots has traded {lots}"
-        others = volume - begin[number]
+        others = followed[number]
         if isinstance(action, actions.Participate) and lots > others * action.rate_ppm // PPM:
             return f"order {number} has traded {lots} lots of a volume of {others}"
-    people = world.alice.address, world.bob.address
-    waiting = {view.order for one in people for view in world.exchange.account(one).parent_orders}
-    open_ = {view.order for one in people for view in world.exchange.open_orders(one)}
+    accounts = [one.address for one in people]
+    waiting = {view.order for one in accounts for view in world.exchange.account(one).parent_orders}
+    open_ = {view.order for one in accounts for view in world.exchange.open_orders(one)}
     if waiting != set(asked) - set(ended):
         return f"orders {waiting} go on, and {set(ended)} have ended"
     left = {child for child in open_ & set(parent_of) if parent_of[child] not in waiting}
@@ -98,6 +108,10 @@ def difference(flow: Flow, most: int = 1_000) -> str:
 @given(seeds, st.sampled_from([1, 2, 1_000]))
 def test_no_parent_trades_too_much_and_nothing_is_left_of_one_that_ended(seed, most):
     assert difference(flow_with_parents(seed), most) == ""
+
+
+def test_orders_that_follow_the_volume_do_not_follow_each_other():
+    assert difference(TWO_FOLLOWERS) == ""
 
 
 @given(seeds)

@@ -12,7 +12,11 @@ from outcry.exchange.orders.parents import Parents
 from outcry.exchange.orders.percentage_of_volume import Participants
 from outcry.exchange.types.events import Filled
 from outcry.exchange.types.faults import StateCorrupt
-from tests.exchange.orders.test_parent_invariants import difference, flow_with_parents
+from tests.exchange.orders.test_parent_invariants import (
+    TWO_FOLLOWERS,
+    difference,
+    flow_with_parents,
+)
 from tests.exchange.orders.test_trigger_invariants import random_flow
 from tests.mutants.engines import BySeed, Finding
 from tests.mutants.registry import Mutant, patched
@@ -22,7 +26,7 @@ FLOWS = 40
 
 @dataclass(frozen=True)
 class Parts(BySeed):
-    """Random flows with parents among the orders; calm, the same without them."""
+    """A rare flow, and random ones with parents among the orders; calm, one without them."""
 
     seed: int = 0
 
@@ -31,9 +35,10 @@ class Parts(BySeed):
         return "parent orders"
 
     def run(self) -> Finding | None:
-        for number in range(FLOWS):
+        seeds = range(self.seed * FLOWS, (self.seed + 1) * FLOWS)
+        for flow in (TWO_FOLLOWERS, *map(flow_with_parents, seeds)):
             try:
-                found = difference(flow_with_parents(self.seed * FLOWS + number))
+                found = difference(flow)
             except StateCorrupt as fault:
                 found = fault.sentence
             if found:
