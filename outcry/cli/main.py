@@ -87,6 +87,16 @@ def _show_version(wanted: bool) -> None:
         raise typer.Exit
 
 
+def _check_vault_endpoints(text: str) -> str:
+    """Check them before the command is looked up, whose first word may have been taken for them."""
+    if text and not text.lstrip().startswith(("http://", "https://")):
+        raise typer.BadParameter(
+            "give the URL of an EVM endpoint before the command, as in: outcry --through-vault "
+            "https://example.org order cancel-all"
+        )
+    return text
+
+
 @app.callback()
 def _root(
     context: typer.Context,
@@ -101,6 +111,7 @@ def _root(
         typer.Option(
             "--through-vault",
             metavar="URL[,URL]",
+            callback=_check_vault_endpoints,
             help="Send the command through the vault contract instead of a node, using this "
             "JSON-RPC endpoint of its chain. No node can omit it. You pay for gas.",
         ),

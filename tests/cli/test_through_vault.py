@@ -40,3 +40,10 @@ def test_a_subaccount_cannot_speak_there(
 ) -> None:
     words = ["order", "cancel-all", "--account", "2", "--wallet", make_wallet("ida")]
     assert "main account" in trade("--through-vault", network.bank.url, *words, code=2).err
+
+
+@pytest.mark.parametrize("line", ["order cancel-all", "withdraw 100 USD", "convert"])
+def test_a_missing_endpoint_is_named(outcry: Outcry, line: str) -> None:
+    done = outcry("--through-vault", *line.split())
+    assert done.code == 2
+    assert "URL of an EVM endpoint" in done.err
