@@ -26,6 +26,7 @@ from outcry.node.faults import TooManyRequests
 CLIENTS_ITEMS_MAX: Final = 20_000  # further clients share one entry until windows end
 PROOFS_PER_SECOND_MAX: Final = 100  # that one client has checked and carried; more: E429
 ENTRIES_PER_SECOND_MAX: Final = 200_000  # of the pool's log that one client reads; more: E429
+BYTES_PER_REQUEST: Final = 1_024  # of the blocks in a proof of events, which count as requests
 DEPTH_MS_PER_SECOND_MAX: Final = 200  # of processor time for one client's books; then it waits
 OWNERS_DEPTH_MS_PER_SECOND_MAX: Final = 400  # the same for all owners at one address together
 GRAPHQL_MS_PER_SECOND_MAX: Final = 200  # of the GraphQL worker for one client, on average
@@ -211,6 +212,17 @@ class Allowance:
         self._windows.now("requests", _payer(client)).count += processor_ms
         for debt, ms_per_second in self._graphql.of(client):
             debt.ends += processor_ms / ms_per_second
+
+    def spend_bytes(self, client: str, size: int) -> None:
+        """Count a large answer as further requests. The last one of a second may exceed the limit.
+
+        Errors: `TooManyRequests` if an earlier one has exceeded it.
+        """
+        window = self._windows.now("requests", _payer(client))
+        if window.count > self._most["requests"]:
+            self._refused["requests"] += 1
+            raise refused(self._standing("requests", window), "requests")
+        window.count += size // BYTES_PER_REQUEST
 
     def spend_envelopes(self, client: str, count: int) -> None:
         """Count `count` envelopes of `client`.

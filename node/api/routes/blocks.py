@@ -135,7 +135,7 @@ async def read_block(call: Call[BlockQuery, Nothing]) -> BlockDetail:
 async def read_signed_events(call: Call[HeightQuery, Nothing]) -> SignedEventsView:
     """The blocks from a recent height up to the next state that validators sign.
 
-    Errors: `NotFound`.
+    Errors: `NotFound`, `TooManyRequests`.
     """
     node, first = call.node, call.parameters.height
     while blocks := node.recent_blocks.since(first):
@@ -146,6 +146,7 @@ async def read_signed_events(call: Call[HeightQuery, Nothing]) -> SignedEventsVi
                     "these blocks are too large for a proof; replay them from /v1/export"
                 )
             if (state := block.checkpointed) and (signed := node.checkpoint(block.height)):
+                call.services.allowance.spend_bytes(call.client, size)
                 return SignedEventsView(
                     history_before=hexed(blocks[0].history_before),
                     blocks=[hexed(one.encoded) for one in blocks[:count]],

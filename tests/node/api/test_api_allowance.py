@@ -5,7 +5,12 @@ from itertools import count
 import pytest
 import trio
 
-from outcry.node.api.allowance import DEPTH_MS_PER_SECOND_MAX, Allowance, client_key
+from outcry.node.api.allowance import (
+    BYTES_PER_REQUEST,
+    DEPTH_MS_PER_SECOND_MAX,
+    Allowance,
+    client_key,
+)
 from outcry.node.faults import TooManyRequests
 
 
@@ -23,6 +28,17 @@ def allowance(requests=2, envelopes=10, messages=5, **more):
 
 def spend(made, client):
     return made.spend_request(client)[0]
+
+
+def test_a_large_answer_uses_up_the_second_also_for_requests_that_wait():
+    made, clock = allowance(requests=5)
+    assert [spend(made, "a") for _ in range(2)] == [True, True]
+    made.spend_bytes("a", 100 * BYTES_PER_REQUEST)
+    with pytest.raises(TooManyRequests):
+        made.spend_bytes("a", 1)
+    assert (spend(made, "a"), spend(made, "b")) == (False, True)
+    clock.now += 1.0
+    assert spend(made, "a")
 
 
 def test_a_second_holds_so_many_requests_and_no_more():

@@ -24,6 +24,7 @@ from outcry.features.proven.types.queries import PAGE_ACCOUNTS_MAX
 from outcry.features.staking.service.directory import OTHERS_ITEMS_MAX
 from outcry.features.staking.types.queries import STAKES_ITEMS_MAX
 from outcry.node.api.allowance import (
+    BYTES_PER_REQUEST,
     DEPTH_MS_PER_SECOND_MAX,
     ENTRIES_PER_SECOND_MAX,
     PROOFS_PER_SECOND_MAX,
@@ -116,6 +117,7 @@ FIGURES = [
     f"up to {swaps.PAGE_ITEMS_MAX} rows, and a long poll waits up to {swaps.WAIT_MS_MAX:,} ms",
     f"keeps the request for {mailbox.KEPT_S} s",
     *(f"| a {kind} | {rate} " for kind, rate in relay.REQUESTS_PER_SECOND_MAX.items()),
+    f"counts as one more for each {BYTES_PER_REQUEST:,} bytes",
     f"| private payments a second | {PROOFS_PER_SECOND_MAX} |",
     f"| entries of the pool's log a second | {ENTRIES_PER_SECOND_MAX:,} |",
     f"| processor time for books and liquidity pools | {DEPTH_MS_PER_SECOND_MAX} ms a second |",

@@ -4,6 +4,7 @@ import httpx
 import pytest
 
 from outcry.client.synchronous import Trader
+from outcry.node.api.allowance import Allowance
 from outcry.node.api.routes import blocks
 from outcry.node.execution import recent_blocks
 from outcry.testing import local_node
@@ -49,3 +50,10 @@ def test_later_and_large_blocks_are_refused_at_once(node, monkeypatch):
     assert events(node, done.height + 10**6).json()["error"]["code"] == "E404"
     monkeypatch.setattr(blocks, "EVENTS_BYTES_MAX", 10)
     assert "too large" in events(node, done.height).json()["error"]["message"]
+
+
+def test_a_client_is_charged_for_the_bytes_of_the_blocks(node, monkeypatch):
+    done, charged = executed(node), []
+    monkeypatch.setattr(Allowance, "spend_bytes", lambda _self, _client, size: charged.append(size))
+    shown = events(node, done.height).json()["blocks"]
+    assert charged == [sum(len(bytes.fromhex(one[2:])) for one in shown)]
