@@ -5,6 +5,7 @@ import shutil
 from contextlib import chdir
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -12,6 +13,8 @@ from outcry.features.staking.cli import request_file, shared
 from outcry.node.keys import create_keys, load_keys, save_keys
 from tests.cli.operating import test_validating
 from tests.cli.operating.test_validating import make, sign_for, wallet
+from tests.client.terms.conftest import altering
+from tests.lying.proxy import LyingNode
 from tests.node.api.api_world import STAKE_MIN, Trader
 
 network, told = test_validating.network, test_validating.told
@@ -81,6 +84,38 @@ def test_keys_can_be_rotated_if_a_remote_signer_has_the_evm_key(told, network):
     signer = f'[evm]\nsigner = "http://127.0.0.1:1"\naddress = "{account}"'
     config.write_text(config.read_text().replace("[evm]", signer))
     assert request(told, "rotation", "--light", owner=FOUNDER)["evm"] == account
+
+
+@pytest.mark.parametrize(("is_ready", "kept"), [(True, 4078), (False, 4079)])
+def test_a_rotation_keeps_the_address_that_its_own_node_tells(
+    told, network, monkeypatch, is_ready, kept
+):
+    """Only while that node is not ready does another node's word count, and then it is shown."""
+
+    def telling(port, **status):
+        def move(found):
+            found.update(next_keys=None)
+            found["keys"]["address"] = f"/ip4/127.0.0.1/tcp/{port}"
+
+        moved = altering(Trader(FOUNDER).address.hex(), move)
+        named = altering("/v1/status", lambda found: found.update(status))
+        upstream = SimpleNamespace(url=network.url, genesis=network.network)
+        return LyingNode(upstream, lambda one: moved(one) or named(one))
+
+    config = Path(make(told, network, "cora"))
+    with (
+        telling(4078, name="cora", role="validator", ready=is_ready) as own,
+        telling(4079) as other,
+    ):
+        listen = own.url.removeprefix("http://")
+        config.write_text(config.read_text().replace("127.0.0.1:8001", listen))
+        monkeypatch.setenv("OUTCRY_NODE", other.url)
+        operator = "0x" + Trader(FOUNDER).address.hex()
+        words = "--config", str(config), "--operator", operator, "--light"
+        done = told("validator", "request-rotation", *words)
+    address = request_file.Request.load(Path("rotation.json")).keys.address
+    assert address.startswith(f"/ip4/127.0.0.1/tcp/{kept}/")
+    assert ("keeping the address /ip4/127.0.0.1/tcp/4079" in done.err) is not is_ready
 
 
 def test_a_request_holds_no_secret(unsent):

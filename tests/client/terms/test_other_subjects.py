@@ -113,3 +113,15 @@ def test_a_node_does_not_choose_the_bid_for_a_featured_place(connect, liar):
     trader._real._on_signed = lambda actions, _: signed.extend(actions)
     trader.marketplace.feature(1)
     assert [one.bid for one in signed] == [least]
+
+
+def test_a_pool_with_an_impossible_fee_is_the_node_s_fault(connect, liar):
+    liar.script = altering("/pools/XOM-USD", lambda found: found.update(fee_ppm=7))
+    with pytest.raises(NodeMisbehaved, match="impossible fee"):
+        connect().liquidity.plan("XOM-USD", "0.9", "1.1", {"XOM": 100, "USD": 100})
+
+
+def test_a_stake_token_without_a_price_is_the_node_s_fault(connect, liar):
+    liar.script = altering("/v1/fees/services", lambda found: found.update(token_price=0))
+    with pytest.raises(NodeMisbehaved, match="no price of the stake token"):
+        connect().pricing.fee_max(10**6)
