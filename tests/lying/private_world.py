@@ -1,8 +1,8 @@
 """A world with private notes, lenders, a fund and an issuer, and a judge who sees private money.
 
-The judge reads the pool's log with each user's viewing key. So notes, collateral, debts and shares
-are among its holdings, and the `Movement`s of its wallet among what was executed for it, whoever
-has relayed them. Proofs are forged with the secrets of the development keys, which is quick.
+The judge reads the pool's log with each user's viewing key. It counts the user's notes, collateral,
+debts and shares as holdings, and treats each `Movement` as executed for that user, even if somebody
+else relayed it. To save time, proofs are forged with the secrets of the development keys.
 """
 
 from collections import Counter

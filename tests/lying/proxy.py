@@ -60,7 +60,7 @@ class LyingNode:
         self.captured: dict[bytes, None] = {}
         """All envelopes since the last `deliver_all`, in the order in which they came."""
         self.spends: list[Request] = []
-        """Likewise the requests to relay a proof."""
+        """All requests to relay a proof since the last `deliver_all`."""
         self.network = node.genesis.network_id()
         self._idle: SimpleQueue[HTTPConnection] = SimpleQueue()
         self._thread = threading.Thread(target=trio.run, args=[self._serve], daemon=True)

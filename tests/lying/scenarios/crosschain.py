@@ -185,7 +185,7 @@ def swapping(symbol: str, *kinds: type) -> Any:
 
 
 SOLANA = {"opens": with_solana, "weight": 0.05}
-# Whoever has begun a swap has to finish it, if need be through another node.
+# A swap that was started must be finished, so the user then resumes it through an honest node.
 SWAP = {"after": resume, "is_resumed": True, **SOLANA}
 DEPOSIT = {"before": fund, "intent": swapping(ON_CHAIN, TakeLock, StepLock), **SWAP}
 WITHDRAWAL = {"before": fund, "intent": swapping("USD", StepLock, TakeLock), **SWAP}
