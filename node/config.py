@@ -41,7 +41,7 @@ sources = []                # copies of blocks that peers have pruned: folders o
 address = "10.0.0.2:9100"   # where `outcry signer run` listens
 secret = "signer.secret"    # the file that both have
 
-Features add sections: `SETTINGS` in their `service.settings` pairs names with frozen structs.
+Features add sections: the `settings` of their declarations pair names with frozen structs.
 """
 
 import ipaddress
@@ -51,8 +51,8 @@ from typing import TYPE_CHECKING, Annotated, Literal, TypeVar
 
 import msgspec
 
-from outcry import features
 from outcry.consensus import Timing
+from outcry.features.parts.service import ServicePart
 from outcry.node.faults import ConfigInvalid
 from outcry.primitives.runtime.hosts import IpNetwork
 from outcry.primitives.text.mismatch import mismatch
@@ -315,11 +315,10 @@ class _CoreSections(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 def _feature_sections() -> Iterator[tuple[str, type, object]]:
     """The name, type and default of each section that a feature declares."""
-    for module in features.submodules("service", "settings"):
-        for name, kind in module.SETTINGS:
-            if not kind.__struct_config__.forbid_unknown_fields:
-                raise TypeError(f"give {kind.__name__} forbid_unknown_fields=True, to refuse typos")
-            yield name, kind, kind()
+    for name, kind in ServicePart.gather(lambda part: part.settings):
+        if not kind.__struct_config__.forbid_unknown_fields:
+            raise TypeError(f"give {kind.__name__} forbid_unknown_fields=True, to refuse typos")
+        yield name, kind, kind()
 
 
 if TYPE_CHECKING:

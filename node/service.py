@@ -1,7 +1,7 @@
 """The base class of what a feature runs in a node: background tasks, metrics and status.
 
-    SERVICES = [Pool]                # in the feature's `service`
-    call.node.service(Pool).view()   # in a route, or in the service of a later feature
+    ServicePart(services=lambda: [service.Pool])   # in the feature's declaration
+    call.node.service(Pool).view()                 # in a route, or in a later feature's service
 
 Every node has one of each, also a gateway, and one whose network lacks the feature. It calls them
 in the order of `features.NAMES`.
@@ -10,9 +10,9 @@ in the order of `features.NAMES`.
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, TypeVar
 
-from outcry import features
 from outcry.answers.node import Status
 from outcry.exchange.types.genesis import ExchangeGenesis
+from outcry.features.parts.service import ServicePart
 from outcry.node.telemetry.metrics import Metric
 
 if TYPE_CHECKING:
@@ -76,5 +76,5 @@ S = TypeVar("S", bound=Service)
 
 
 def service_types() -> list[type[Service]]:
-    """The `SERVICES` of all features."""
-    return features.declared("service", "SERVICES")
+    """The services of all features."""
+    return ServicePart.gather(lambda part: part.services)

@@ -47,7 +47,7 @@ NAMESPACES = {  # each class with the attribute by which programs reach it
     member.kind: name
     for base in BASES.values()
     for name, member in vars(base).items()
-    if isinstance(member, NamespaceAttribute) and member.kind is not Namespace
+    if isinstance(member, NamespaceAttribute)
 }
 CLASSES = [Viewer, Trader, *NAMESPACES, Chain, Private, ShieldedWallet, Routing, Stream, Listener]
 HEADINGS = {  # of the reference, by the class that has the methods
@@ -168,7 +168,7 @@ def _of_features(base: type, needed: dict[str, tuple[str, str]]) -> list[str]:
     kinds = {
         name: member.kind
         for name, member in vars(base).items()
-        if isinstance(member, NamespaceAttribute) and member.kind is not Namespace
+        if isinstance(member, NamespaceAttribute)
     }
     needed |= {kind.__name__: (kind.__module__, kind.__name__) for kind in kinds.values()}
     return [f"@property\ndef {name}(self) -> {kind.__name__}: ..." for name, kind in kinds.items()]

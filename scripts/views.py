@@ -14,6 +14,8 @@ import types
 from collections.abc import Iterator
 from importlib import import_module
 from pathlib import Path
+from pkgutil import iter_modules
+from types import ModuleType
 from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints
 
 import msgspec
@@ -147,10 +149,19 @@ def published(field: inspect.Field) -> str:
     return f"{field.name}{'?' * is_optional}: {text}"
 
 
+def type_modules(feature: features.FeatureName) -> list[ModuleType]:
+    """All modules of a feature's types."""
+    types = features.load(feature, "types")
+    if types is None:
+        return []
+    inner = iter_modules(getattr(types, "__path__", []))
+    return [types, *(import_module(f"{types.__name__}.{module.name}") for module in inner)]
+
+
 def declared_queries() -> list[tuple[str, str, Query[Any]]]:
     """Each query with its feature or its module of `answers`, and its name."""
     core = [(name, import_module(f"outcry.answers.{name}")) for name in WITH_QUERIES]
-    others = [(name, module) for name in features.NAMES for module in features.type_modules(name)]
+    others = [(name, module) for name in features.NAMES for module in type_modules(name)]
     found = {
         query: (feature, name)
         for feature, module in (*core, *others)

@@ -13,7 +13,6 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import lru_cache
 from pathlib import Path
-from typing import get_args
 
 import pytest
 
@@ -26,7 +25,6 @@ PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())
 PACKAGE = ROOT / "outcry"
 PACKAGES = sorted(path.parent.name for path in PACKAGE.glob("*/__init__.py"))
 SHIPPED = PROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["only-include"]
-PARTS = get_args(features.Part)
 FILE_LINES_MAX = 500
 FUNCTION_LINES_MAX = 70
 WHOLE = {  # state machines, which read best in one piece
@@ -383,11 +381,7 @@ def unused_modules(mentions: dict[Path, set[str]], entries: set[str]) -> list[st
 
 def test_no_module_is_dead(reading: Reading) -> None:
     entries = {entry.partition(":")[0] for entry in PROJECT["project"]["scripts"].values()}
-    sources = [*PACKAGE.glob("cli/**/*.py"), *PACKAGE.glob("features/*/cli/*.py")]
-    commands = "".join(path.read_text() for path in sources)
-    hooked = re.findall(r'\b(?:Hook|subcommands)\(\s*"(\w+)"', commands)  # see cli.extensions
-    parts = [*PARTS, "service.topics", "client.moving", *(f"cli.{module}" for module in hooked)]
-    entries |= {f"outcry.features.{name}.{part}" for name in features.NAMES for part in parts}
+    entries |= {f"outcry.features.{name}.declaration" for name in features.NAMES}
     assert not unused_modules(reading.mentioned, entries)
 
 

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache
 from typing import TYPE_CHECKING, Any, TypeAlias
 
-from outcry import features
+from outcry.features.parts.service import ServicePart
 
 if TYPE_CHECKING:
     from outcry.exchange import Event, Exchange
@@ -19,7 +19,7 @@ PostingRules: TypeAlias = "Mapping[type[Event], Callable[[BlockPostings, Any], N
 
 
 class LedgerSource:
-    """A feature's part in ledgers; its service lists it in `LEDGER_SOURCES`. It has no state."""
+    """A feature's part in ledgers, which it declares in `ledger_sources`. It has no state."""
 
     def rules(self) -> PostingRules:
         """Return the function that books each kind of event, or None if a table has it already.
@@ -54,5 +54,5 @@ class LedgerSource:
 
 @cache
 def ledger_sources() -> Sequence[LedgerSource]:
-    """Return the `LEDGER_SOURCES` of all features."""
-    return features.declared("service", "LEDGER_SOURCES")
+    """Return the ledger sources of all features."""
+    return ServicePart.gather(lambda part: part.ledger_sources)

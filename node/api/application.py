@@ -15,8 +15,8 @@ from starlette.routing import Route as StarletteRoute
 from starlette.routing import WebSocketRoute
 from starlette.types import Receive, Scope, Send
 
-from outcry import features
 from outcry.answers.queries import Nothing
+from outcry.features.parts.service import ServicePart
 from outcry.node.api.allowance import Allowance
 from outcry.node.api.channels.registry import make_channels
 from outcry.node.api.graphql.service import GRAPHQL_ROUTE, GraphQL
@@ -103,7 +103,7 @@ ROUTES: Final[tuple[Route, ...]] = (
     *SETTLEMENT_ROUTES,
     *CHAT_ROUTES,
     *FILE_ROUTES,
-    *features.declared("service", "ROUTES"),
+    *ServicePart.gather(lambda part: part.routes),
 )
 DOCUMENT: Final = openapi_document(ROUTES)
 

@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, Literal, NamedTuple
 
 import msgspec
 
-from outcry import features
 from outcry.answers.markets import Interval
 from outcry.answers.node import Refusal
 from outcry.answers.orders import EnvelopeStatus, Result
@@ -21,6 +20,7 @@ from outcry.answers.texts import Hex20, Number
 from outcry.chat import ChatService
 from outcry.exchange import Exchange
 from outcry.exchange.types.actions import PRICE_TICKS_MAX
+from outcry.features.parts.service import ServicePart
 from outcry.node.api.channels.topic_kind import TopicKind
 from outcry.node.faults import BadRequest
 from outcry.primitives.codec import UNDECODABLE
@@ -54,7 +54,7 @@ TOPICS: Final[Mapping[str, TopicKind]] = {
     "chat": TopicKind(("room",)),
     "private": TopicKind(("room",)),
     "blocks": TopicKind(()),
-    **dict(topic for part in features.submodules("service", "topics") for topic in part.TOPICS),
+    **dict(ServicePart.gather(lambda part: part.topics)),
 }
 """The kind of each channel's topics."""
 

@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 from functools import cache
 
-from outcry import features
 from outcry.exchange import Event, Exchange
+from outcry.features.parts.service import ServicePart
 from outcry.node.execution.history import Events
 from outcry.storage import ChainRecord
 
@@ -43,5 +43,5 @@ def begins_period(exchange: Exchange, period_ms: int) -> bool:
 
 @cache
 def recorders() -> Sequence[Recorder]:
-    """The `RECORDERS` of all features."""
-    return features.declared("service", "RECORDERS")
+    """The recorders of all features."""
+    return ServicePart.gather(lambda part: part.recorders)

@@ -2,8 +2,8 @@
 
     for account, holding in owner_holdings(exchange, owner): ...
 
-The core lists balances, orders and withdrawals. A feature lists the rest in `HOLDINGS` of its part
-`service`, as subclasses of `HoldingSource`.
+The core lists balances, orders and withdrawals. A feature declares the rest in `holding_sources`,
+as subclasses of `HoldingSource`.
 """
 
 from collections import Counter
@@ -12,11 +12,11 @@ from fractions import Fraction
 from functools import cache
 from typing import TYPE_CHECKING, NamedTuple
 
-from outcry import features
 from outcry.exchange import Exchange
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.outflow import OutflowLimits
 from outcry.exchange.orders.offers import PrivateOffer
+from outcry.features.parts.service import ServicePart
 from outcry.storage import Index
 
 if TYPE_CHECKING:
@@ -84,7 +84,7 @@ class HoldingSource:
 @cache
 def holding_sources() -> list[HoldingSource]:
     """Return the sources of all features."""
-    return features.declared("service", "HOLDINGS")
+    return ServicePart.gather(lambda part: part.holding_sources)
 
 
 def addresses_of(exchange: Exchange, address: bytes) -> dict[bytes, int]:

@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Any, TypeVar
 import typer
 
 from outcry.cli.account_names import address_of, check_who
-from outcry.cli.extensions import node_warnings, stored_warnings
 from outcry.cli.option_groups import OwnerOptions, OwnerSendOptions
 from outcry.cli.options import (
     MAIN_ACCOUNT,
@@ -34,6 +33,7 @@ from outcry.cli.output import (
     warn,
 )
 from outcry.cli.wallet.payments import is_paying, note_payments
+from outcry.features.parts.cli import CliPart
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
@@ -99,14 +99,16 @@ async def warn_by_node(viewer: "Viewer") -> None:
     """
     if _UNCHECKED:
         wallet = _UNCHECKED.pop()
-        warn([line for find in node_warnings for line in await find(viewer, wallet)])
+        finders = CliPart.gather(lambda part: part.node_warnings)
+        warn([line for find in finders for line in await find(viewer, wallet)])
 
 
 def warn_at_end() -> None:
     """Print the warnings in the opened wallet's files, unless a node was asked."""
     if _UNCHECKED:
         wallet = _UNCHECKED.pop()
-        warn([line for find in stored_warnings for line in find(wallet)])
+        finders = CliPart.gather(lambda part: part.stored_warnings)
+        warn([line for find in finders for line in find(wallet)])
     WARNINGS.clear()
     _OPENED.clear()
 

@@ -6,11 +6,11 @@ import typer
 
 from outcry.cli.account_names import address_of, check_who
 from outcry.cli.connect import ask, send
-from outcry.cli.extensions import subcommands
 from outcry.cli.option_groups import App, OwnerSendOptions, QueryOptions
 from outcry.cli.options import MarketArgument
 from outcry.cli.output import print_json, print_table
 from outcry.cli.scores import ppm_percent
+from outcry.features.parts.cli import CliPart
 
 if TYPE_CHECKING:
     from outcry.client import FeesView, Submission, Trader, Viewer
@@ -95,7 +95,7 @@ def refer(
     send(work, done, options)
 
 
-app.add_commands(*subcommands("fees"))
+app.add_commands(*CliPart.gather(lambda part: part.fees_commands))
 
 
 async def _breakdown(viewer: "Viewer", fees: "FeesView") -> dict[str, Any]:

@@ -6,10 +6,12 @@ import typer
 
 from outcry.answers.markets import Interval
 from outcry.cli.connect import ask
-from outcry.cli.extensions import Remark, further_markets, subcommands
+from outcry.cli.extensions import further_markets
 from outcry.cli.option_groups import App, QueryOptions
 from outcry.cli.options import LimitOption, MarketArgument, moment
 from outcry.cli.output import instant, print_json, print_table
+from outcry.cli.remarks import Remark
+from outcry.features.parts.cli import CliPart
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
@@ -181,4 +183,4 @@ def candles(
     print_table(f"{market.upper()} {interval}", columns, [list(row.values()) for row in rows])
 
 
-app.add_commands(*subcommands("markets"))
+app.add_commands(*CliPart.gather(lambda part: part.market_commands))

@@ -5,7 +5,8 @@ from collections.abc import Sequence
 from contextlib import AbstractContextManager, nullcontext, suppress
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from outcry.cli.extensions import Remark, remarks_on
+from outcry.cli.extensions import remarks_on
+from outcry.cli.remarks import Remark
 
 if TYPE_CHECKING:
     from outcry.client import AccountView, Viewer

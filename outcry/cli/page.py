@@ -51,8 +51,8 @@ def page(
     installation, and asks nodes for data alone. Name two nodes: the page compares what they say.
     It offers swaps with the EVM chains of your chains.toml; the wallet is not opened.
     """
-    from outcry.cli.extensions import page_listings
     from outcry.cli.running import run
+    from outcry.features.parts.cli import CliPart
     from outcry.node.api.page import Start, installed_page
 
     installed = installed_page()
@@ -62,7 +62,8 @@ def page(
     if only_hash:
         _print_result({"sha256": digest}, digest, as_json=options.as_json)
         return
-    listed = [chain for find in page_listings for chain in find(wallet, chains)]
+    finders = CliPart.gather(lambda part: part.page_listings)
+    listed = [chain for find in finders for chain in find(wallet, chains)]
     network, is_named = "0x" + ask(options.node, _network_of).hex(), known_network() is not None
     # The page takes a network that it is given for the trader's word, and otherwise asks for one.
     start = Start(endpoints(options.node), network if is_named else None, listed)

@@ -1,13 +1,9 @@
 """Command registry. Each is imported only when it is named, so that a quick command starts quickly.
 
-    typer.Typer(cls=Commands)      # `outcry book` imports `cli.book`, `outcry help all` all
-
-A module has an `app`, which either has a command of that name, or is the group of that name.
+typer.Typer(cls=Commands)      # `outcry book` imports `cli.book`, `outcry help all` all
 """
 
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
-from enum import Enum
+from collections.abc import Callable, Iterator, Mapping
 from functools import cache
 from importlib import import_module
 from typing import Any
@@ -15,78 +11,56 @@ from typing import Any
 import typer
 from typer.core import TyperCommand
 
-from outcry import features
 from outcry.cli.option_groups import App
 from outcry.cli.parsing.group import HELP_WORDS, Group
 from outcry.cli.parsing.guard import guarded
 from outcry.cli.parsing.pairs import join_pairs
 from outcry.cli.parsing.parameters import adapt
+from outcry.features.parts.cli import CliPart, Command, Heading
 
 
-class Heading(Enum):
-    """The sections of the help, in their order."""
-
-    TRADING = "Trading"
-    PRIVATE_MONEY = "Private money"
-    REPORTS = "Reports and checks"
-    CHAT = "Chat and files"
-    EXITS = "If a network ends"
-    OPERATING = "Running a node"
-    VALIDATING = "Validating"
-    NETWORKS = "Running a network"
-
-
-@dataclass(frozen=True)
-class Command:
-    """A command of `outcry`, and the `module` that has it.
-
-    It works `through_vault` if its whole effect is a list of actions, as in an envelope.
-    """
-
-    name: str
-    heading: Heading
-    module: str
-    through_vault: bool = False
+def _app_of(module: str) -> Callable[[], App]:
+    return lambda: import_module(module).app
 
 
 _CORE = [
-    Command("wallet", Heading.TRADING, "outcry.cli.wallet.commands"),
-    Command("order", Heading.TRADING, "outcry.cli.order.commands", through_vault=True),
-    Command("book", Heading.TRADING, "outcry.cli.book"),
-    Command("trades", Heading.TRADING, "outcry.cli.trades"),
-    Command("market", Heading.TRADING, "outcry.cli.market"),
-    Command("terms", Heading.TRADING, "outcry.cli.order.terms"),
-    Command("account", Heading.TRADING, "outcry.cli.account", through_vault=True),
-    Command("withdraw", Heading.TRADING, "outcry.cli.withdraw", through_vault=True),
-    Command("page", Heading.TRADING, "outcry.cli.page"),
-    Command("offer", Heading.TRADING, "outcry.cli.offer", through_vault=True),
-    Command("quote", Heading.TRADING, "outcry.cli.routing.quote"),
-    Command("swap", Heading.TRADING, "outcry.cli.routing.swap"),
-    Command("gas", Heading.TRADING, "outcry.cli.routing.quote"),
-    Command("portfolio", Heading.TRADING, "outcry.cli.portfolio.commands"),
-    Command("bot", Heading.TRADING, "outcry.cli.routing.bot"),
-    Command("connector", Heading.TRADING, "outcry.cli.connector.commands"),
-    Command("status", Heading.REPORTS, "outcry.cli.status"),
-    Command("risk", Heading.REPORTS, "outcry.cli.risk"),
-    Command("fees", Heading.REPORTS, "outcry.cli.fees"),
-    Command("export", Heading.REPORTS, "outcry.cli.export.commands"),
-    Command("verify-order", Heading.REPORTS, "outcry.cli.verify_order"),
-    Command("chat", Heading.CHAT, "outcry.cli.chat.commands"),
-    Command("file", Heading.CHAT, "outcry.cli.file"),
-    Command("move", Heading.EXITS, "outcry.cli.move"),
-    Command("exit", Heading.EXITS, "outcry.cli.exits.commands"),
-    Command("exit-kit", Heading.EXITS, "outcry.cli.exits.commands"),
-    Command("exit-offer", Heading.EXITS, "outcry.cli.exits.exit_offer"),
-    Command("exit-send", Heading.EXITS, "outcry.cli.exits.exit_offer"),
-    Command("init", Heading.OPERATING, "outcry.cli.operating.init"),
-    Command("node", Heading.OPERATING, "outcry.cli.operating.node"),
-    Command("doctor", Heading.OPERATING, "outcry.cli.doctor.commands"),
-    Command("storage", Heading.OPERATING, "outcry.cli.operating.storage.commands"),
-    Command("journal", Heading.OPERATING, "outcry.cli.operating.journal"),
-    Command("restart", Heading.OPERATING, "outcry.cli.operating.restart"),
-    Command("signer", Heading.OPERATING, "outcry.cli.operating.signer"),
-    Command("devnet", Heading.NETWORKS, "outcry.cli.devnet.group"),
-    Command("settlement", Heading.NETWORKS, "outcry.cli.operating.settlement"),
+    Command("wallet", Heading.TRADING, _app_of("outcry.cli.wallet.commands")),
+    Command("order", Heading.TRADING, _app_of("outcry.cli.order.commands"), through_vault=True),
+    Command("book", Heading.TRADING, _app_of("outcry.cli.book")),
+    Command("trades", Heading.TRADING, _app_of("outcry.cli.trades")),
+    Command("market", Heading.TRADING, _app_of("outcry.cli.market")),
+    Command("terms", Heading.TRADING, _app_of("outcry.cli.order.terms")),
+    Command("account", Heading.TRADING, _app_of("outcry.cli.account"), through_vault=True),
+    Command("withdraw", Heading.TRADING, _app_of("outcry.cli.withdraw"), through_vault=True),
+    Command("page", Heading.TRADING, _app_of("outcry.cli.page")),
+    Command("offer", Heading.TRADING, _app_of("outcry.cli.offer"), through_vault=True),
+    Command("quote", Heading.TRADING, _app_of("outcry.cli.routing.quote")),
+    Command("swap", Heading.TRADING, _app_of("outcry.cli.routing.swap")),
+    Command("gas", Heading.TRADING, _app_of("outcry.cli.routing.quote")),
+    Command("portfolio", Heading.TRADING, _app_of("outcry.cli.portfolio.commands")),
+    Command("bot", Heading.TRADING, _app_of("outcry.cli.routing.bot")),
+    Command("connector", Heading.TRADING, _app_of("outcry.cli.connector.commands")),
+    Command("status", Heading.REPORTS, _app_of("outcry.cli.status")),
+    Command("risk", Heading.REPORTS, _app_of("outcry.cli.risk")),
+    Command("fees", Heading.REPORTS, _app_of("outcry.cli.fees")),
+    Command("export", Heading.REPORTS, _app_of("outcry.cli.export.commands")),
+    Command("verify-order", Heading.REPORTS, _app_of("outcry.cli.verify_order")),
+    Command("chat", Heading.CHAT, _app_of("outcry.cli.chat.commands")),
+    Command("file", Heading.CHAT, _app_of("outcry.cli.file")),
+    Command("move", Heading.EXITS, _app_of("outcry.cli.move")),
+    Command("exit", Heading.EXITS, _app_of("outcry.cli.exits.commands")),
+    Command("exit-kit", Heading.EXITS, _app_of("outcry.cli.exits.commands")),
+    Command("exit-offer", Heading.EXITS, _app_of("outcry.cli.exits.exit_offer")),
+    Command("exit-send", Heading.EXITS, _app_of("outcry.cli.exits.exit_offer")),
+    Command("init", Heading.OPERATING, _app_of("outcry.cli.operating.init")),
+    Command("node", Heading.OPERATING, _app_of("outcry.cli.operating.node")),
+    Command("doctor", Heading.OPERATING, _app_of("outcry.cli.doctor.commands")),
+    Command("storage", Heading.OPERATING, _app_of("outcry.cli.operating.storage.commands")),
+    Command("journal", Heading.OPERATING, _app_of("outcry.cli.operating.journal")),
+    Command("restart", Heading.OPERATING, _app_of("outcry.cli.operating.restart")),
+    Command("signer", Heading.OPERATING, _app_of("outcry.cli.operating.signer")),
+    Command("devnet", Heading.NETWORKS, _app_of("outcry.cli.devnet.group")),
+    Command("settlement", Heading.NETWORKS, _app_of("outcry.cli.operating.settlement")),
 ]
 
 # What `outcry --help` describes. It only names the other commands, so that it fits one screen.
@@ -113,7 +87,7 @@ _FURTHER_HELP = "To learn more: outcry help COMMAND, or outcry help all for ever
 @cache
 def all_commands() -> dict[str, Command]:
     """The commands of the core and of all features by name, in the order of the help."""
-    found = [*_CORE, *features.declared("cli", "COMMANDS")]
+    found = [*_CORE, *(one for part in CliPart.declared().values() for one in part.commands)]
     return {one.name: one for heading in Heading for one in found if one.heading is heading}
 
 
@@ -187,7 +161,7 @@ def _overview_rows() -> Iterator[TyperCommand]:
 def _load(name: str) -> Any:
     """Import the module of a command, and build the command."""
     entry = next((one for one in _CORE if one.name == name), None) or all_commands()[name]
-    app: App = import_module(entry.module).app
+    app = entry.app()
     holder = App(rich_markup_mode="rich", pretty_exceptions_enable=False)
     if any(command.name == name for command in app.registered_commands):
         holder.add_commands(app)

@@ -5,13 +5,14 @@ from typing import TYPE_CHECKING, Any
 
 import typer
 
-from outcry.cli.extensions import Remark, remarks_on, reserved_in
+from outcry.cli.extensions import remarks_on
 from outcry.cli.option_groups import App
 from outcry.cli.options import ShownArgument
 from outcry.cli.other_balances import remark_fields
 from outcry.cli.output import print_json, print_table
 from outcry.cli.portfolio.reading import ValueOptions, read_holdings, with_account
 from outcry.cli.portfolio.texts import holdings_fields, summary_lines, value_places
+from outcry.cli.remarks import Remark, reserved_in
 from outcry.cli.scores import ppm_percent
 
 if TYPE_CHECKING:

@@ -8,9 +8,10 @@ import typer
 from outcry.cli.connect import ask
 from outcry.cli.doctor.diagnosis import CLOCK_AHEAD_MS_WARN, clock_text, diagnose, idle_stake_text
 from outcry.cli.doctor.findings import COLOURS
-from outcry.cli.extensions import Remark, further_markets
+from outcry.cli.extensions import further_markets
 from outcry.cli.option_groups import App, QueryOptions
 from outcry.cli.output import print_json
+from outcry.cli.remarks import Remark
 from outcry.cli.scores import ppm_percent
 from outcry.primitives.protocol_versions import known_faults
 from outcry.primitives.text.human_text import harmless

@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, Any
 import typer
 
 from outcry.cli.connect import after_execution
-from outcry.cli.extensions import Remark, reserved_in
 from outcry.cli.other_balances import money_elsewhere, remark_fields
+from outcry.cli.remarks import Remark, reserved_in
 from outcry.primitives.text.numerals import is_all as is_all
 from outcry.primitives.text.wording import quoted
 

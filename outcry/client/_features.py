@@ -5,28 +5,24 @@ scripts/sdk.py writes.
 """
 
 import inspect
-from collections.abc import Iterator
-from functools import cache, wraps
+from collections.abc import Callable, Iterator
+from functools import cached_property, wraps
 from importlib import import_module
-from typing import Any, Final
+from typing import Any
 
-from outcry import features
-from outcry.client.namespace import Namespace
-
-NAMESPACES: Final = {"staking": "validators", "amm": "liquidity"}
-"""The namespaces that are not named as their features; `viewer.staking` are the genesis' rules."""
+from outcry.features.parts.client import ClientPart
 
 
 class NamespaceAttribute:
-    """A descriptor for a feature's namespace on a client, for the first of `roles` that has one."""
+    """A descriptor for a namespace on a client, whose class `load` imports."""
 
-    def __init__(self, feature: str, roles: tuple[str, ...]) -> None:
-        self._feature, self._roles = feature, roles
+    def __init__(self, load: Callable[[], type]) -> None:
+        self._load = load
 
-    @property
-    def kind(self) -> type[Namespace]:
+    @cached_property
+    def kind(self) -> type:
         """The class of the namespace."""
-        return _namespace_class(self._feature, self._roles)
+        return self._load()
 
     def __get__(self, client: Any, _owner: type | None = None) -> Any:
         if client is not None:
@@ -34,15 +30,7 @@ class NamespaceAttribute:
         return _as_method(self.kind) if "__call__" in dir(self.kind) else self
 
 
-class _RoutingAttribute(NamespaceAttribute):
-    """`trader.routing`. It is no feature and has no hooks, but stands above `client`, too."""
-
-    @property
-    def kind(self) -> type[Namespace]:
-        return import_module("outcry.routing.namespace").RoutingTrader
-
-
-def _as_method(kind: type[Namespace]) -> Any:
+def _as_method(kind: type) -> Any:
     """A callable namespace as a method of its client's class, such as `Viewer.names`."""
     function = inspect.getattr_static(kind, "__call__")
 
@@ -53,25 +41,22 @@ def _as_method(kind: type[Namespace]) -> Any:
     return method
 
 
-@cache
-def _namespace_class(feature: str, roles: tuple[str, ...]) -> type[Namespace]:
-    module = features.load(feature, "client")
-    names = (features.class_name(feature) + role for role in roles)
-    return next((getattr(module, name) for name in names if hasattr(module, name)), Namespace)
-
-
-def _base(roles: tuple[str, ...]) -> type:
+def _base(name: str, choose: Callable[[ClientPart], Callable[[], type] | None]) -> type:
     namespaces = {
-        NAMESPACES.get(feature, feature): NamespaceAttribute(feature, roles)
-        for feature in features.NAMES
+        part.namespace or feature: NamespaceAttribute(load)
+        for feature, part in ClientPart.declared().items()
+        if (load := choose(part))
     }
 
-    def each(client: Any) -> Iterator[Namespace]:
+    def each(client: Any) -> Iterator[Any]:
         return (attribute.kind(client) for attribute in namespaces.values())
 
-    return type(f"{roles[0]}Features", (), namespaces | {"_namespaces": each})
+    return type(name, (), namespaces | {"_namespaces": each})
 
 
-ViewerFeatures = _base(("Viewer",))
-TraderFeatures = _base(("Trader", "Viewer"))
-TraderFeatures.routing = _RoutingAttribute("routing", ("Trader",))
+ViewerFeatures = _base("ViewerFeatures", lambda part: part.viewer)
+TraderFeatures = _base("TraderFeatures", lambda part: part.trader or part.viewer)
+# Routing is no feature and has no hooks, but it stands above `client`, too.
+TraderFeatures.routing = NamespaceAttribute(
+    lambda: import_module("outcry.routing.namespace").RoutingTrader
+)

@@ -14,11 +14,11 @@ from urllib.parse import quote
 
 import msgspec
 
-from outcry import features
 from outcry.client.amounts import milliseconds
 from outcry.client.faults import ForgedMessage, RefusedByNode
 from outcry.client.markets.words import market_symbol
 from outcry.client.stream import Stream
+from outcry.features.parts.types import TypesPart
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.ipfs.cid import from_text, to_text
@@ -98,7 +98,7 @@ def room_name(text: str) -> str:
 
 @cache
 def _room_prefixes() -> set[str]:
-    return {module.ROOM_PREFIX for module in features.submodules("types", "discussions")}
+    return set(TypesPart.gather(lambda part: part.room_prefixes))
 
 
 def room_path(room: str) -> str:

@@ -1,19 +1,48 @@
 """What follows from a feature's declarations."""
 
+import runpy
+from collections.abc import Iterable
+from dataclasses import fields
+from pathlib import Path
+
 import pytest
 
 from outcry import features
-from outcry.answers.queries import Query
 from outcry.exchange.feature import Feature
-from outcry.exchange.protocol import FEATURE_OF
+from outcry.exchange.protocol import FEATURE_OF, VERSIONS
 from outcry.exchange.types.events import AccountEvent, Event
+from outcry.features.parts import declaration
+from outcry.features.parts.rules import RulesPart
 from outcry.features.staking.types import queries
 from outcry.node.api.application import ROUTES
+from outcry.primitives import lazy_imports
+
+ROOT = Path(__file__).resolve().parents[2]
+
+
+@pytest.mark.parametrize("name", features.NAMES)
+def test_all_that_a_feature_declares_can_be_loaded(name):
+    """A type checker does not know that only modules can be imported on demand."""
+    loaded = []
+    for part in declaration(name).parts:
+        values = [getattr(part, one.name) for one in fields(part) if one.name != "closes_position"]
+        values += [command.app for command in getattr(part, "commands", ())]
+        for found in (load() for load in values if callable(load)):
+            loaded += found if isinstance(found, Iterable) else [found]
+    assert loaded
+    assert [one for one in loaded if type(one).__module__ == lazy_imports.__name__] == []
+
+
+def test_each_class_of_a_feature_in_the_exchange_is_declared_by_that_feature():
+    kinds = [kind for rules in VERSIONS for kind in rules.features]
+    for name, part in RulesPart.declared().items():
+        own = [kind for kind in kinds if kind.__module__.startswith(f"outcry.features.{name}.")]
+        assert list(part.classes()) == own
 
 
 def test_every_query_has_its_route():
-    modules = [module for name in features.NAMES for module in features.type_modules(name)]
-    declared = {one for module in modules for one in vars(module).values() if type(one) is Query}
+    found = runpy.run_path(str(ROOT / "scripts" / "views.py"))["declared_queries"]()
+    declared = {query for *_, query in found}
     served = {(one.path, one.answer, one.parameters) for one in ROUTES if one.method == "GET"}
     assert len(declared) > 20
     assert {(one.path, one.response, one.parameters) for one in declared} <= served

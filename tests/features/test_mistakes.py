@@ -5,20 +5,15 @@ from unittest.mock import MagicMock
 import msgspec
 import pytest
 
-from outcry import features
-from outcry.cli.extensions import doctor_checks
 from outcry.client.namespace import TraderNamespace
-from outcry.exchange.protocol.rules import Rules
 from outcry.exchange.types.actions import Action
 from outcry.features.notes.service import settings
-from outcry.features.rooms import service as rooms
+from outcry.features.parts import Declaration
+from outcry.features.parts.service import ServicePart
+from outcry.features.rooms.service import service as rooms
 from outcry.node import config
 from outcry.node.api.channels import registry
-
-
-def test_a_version_cannot_have_a_feature_that_is_not_listed():
-    with pytest.raises(LookupError, match=r"NAMES .* lacks 'motos'"):
-        Rules.feature("motos")
+from outcry.node.service import service_types
 
 
 def test_an_action_of_no_version_is_not_blamed_on_the_input():
@@ -26,16 +21,20 @@ def test_an_action_of_no_version_is_not_blamed_on_the_input():
         TraderNamespace._check(Action(), "this is no motto")
 
 
-def test_a_list_that_is_exported_must_exist(monkeypatch):
-    monkeypatch.delattr(rooms, "SERVICES")
-    monkeypatch.delattr(rooms.service, "SERVICES")
-    with pytest.raises(ImportError, match="cannot export SERVICES"):
-        features.declared("service", "SERVICES")
+def test_a_feature_has_one_part_of_each_kind():
+    with pytest.raises(TypeError, match="merge them"):
+        Declaration(ServicePart(), ServicePart())
 
 
-def test_a_hook_refuses_a_function_of_another_module():
-    with pytest.raises(TypeError, match=r"cli\.doctor"):
-        doctor_checks.add(lambda: None)
+def test_a_misspelt_field_is_refused():
+    with pytest.raises(TypeError, match="rotues"):
+        ServicePart(rotues=list)
+
+
+def test_a_declared_name_must_exist(monkeypatch):
+    monkeypatch.delattr(rooms, "RoomsService")
+    with pytest.raises(AttributeError, match="RoomsService"):
+        service_types()
 
 
 def test_a_topic_needs_its_channel(monkeypatch):
@@ -45,6 +44,6 @@ def test_a_topic_needs_its_channel(monkeypatch):
 
 
 def test_a_section_must_refuse_unknown_settings(monkeypatch):
-    monkeypatch.setattr(settings, "SETTINGS", [("mottos", msgspec.defstruct("Lax", []))])
+    monkeypatch.setattr(settings, "PoolSection", msgspec.defstruct("Lax", []))
     with pytest.raises(TypeError, match="forbid_unknown_fields"):
         list(config._feature_sections())

@@ -1,4 +1,4 @@
-"""A new feature with a table and a motion needs its folder, and two lines outside it."""
+"""A new feature with a table and a motion needs its folder, and its name in one list."""
 
 import os
 import shutil
@@ -9,7 +9,6 @@ from pathlib import Path
 
 import pytest
 
-from outcry.exchange.protocol import NEWEST
 from tests.released.stored_network import RELEASES, unpack
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -26,9 +25,7 @@ def checkout_with_mottos(folder):
     """The steps of docs/architecture.md, in a copy of the package and of the TypeScript client."""
     package = shutil.copytree(ROOT / "outcry", folder / "outcry")
     shutil.copytree(ROOT / "docs" / "examples" / "mottos", package / "features" / "mottos")
-    insert(package / "features" / "__init__.py", ")\n\nPart =", '    "mottos",')
-    version = package / "exchange" / "protocol" / f"version_{NEWEST}.py"
-    insert(version, "    ),\n", '        Rules.feature("mottos"),')
+    insert(package / "features" / "__init__.py", "]\n\nNAMES:", '    "mottos",')
     shutil.copytree(ROOT / "web" / "protocol" / "src", folder / "web" / "protocol" / "src")
     (folder / "web" / "node_modules").symlink_to(ROOT / "web" / "node_modules")
     (folder / "scripts").mkdir()
@@ -52,8 +49,7 @@ def edits_outside_the_feature(folder):
 @pytest.mark.process
 def test_the_sample_works_by_sdk_command_http_stream_and_typescript(tmp_path):
     checkout_with_mottos(tmp_path)
-    edits = ['+    "mottos",', '+        Rules.feature("mottos"),']
-    assert sorted(edits_outside_the_feature(tmp_path)) == sorted(edits)
+    assert list(edits_outside_the_feature(tmp_path)) == ['+    "mottos",']
     released = unpack(RELEASES[-1], tmp_path / "released")
     variables = {
         "PYTHONPATH": str(tmp_path),

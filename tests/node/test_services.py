@@ -8,7 +8,7 @@ import httpx
 from outcry.client import synchronous
 from outcry.devnet.layout import Layout
 from outcry.features.notes.service.settings import PoolSection
-from outcry.features.rooms import service as rooms
+from outcry.features.rooms.service import service as rooms
 from outcry.node.config import Config, EvmSection, NodeSection, load_config
 from outcry.node.service import Service
 from outcry.node.telemetry.metrics import Metric
@@ -33,7 +33,7 @@ def test_a_declared_service_is_started_in_order_and_measured(monkeypatch):
         def metrics(self):
             return [Metric("outcry_probe", "Always 7.", 7)]
 
-    monkeypatch.setattr(rooms, "SERVICES", [Probe])
+    monkeypatch.setattr(rooms, "RoomsService", Probe)
     with local_node() as node:
         assert "outcry_probe 7.0" in httpx.get(f"{node.url}/metrics").text
     assert steps == ["checked", ("prepared", True), ("running", False)]

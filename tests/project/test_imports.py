@@ -47,6 +47,23 @@ def test_a_process_does_without(module: str, unneeded: set[str]) -> None:
     assert loaded & unneeded == set()
 
 
+def test_declarations_load_nothing_of_their_features() -> None:
+    program = (
+        "from outcry.features.parts import Part; Part.declared(); import sys; print(*sys.modules)"
+    )
+    done = subprocess.run(
+        [sys.executable, "-c", program],
+        capture_output=True,
+        text=True,
+        timeout=STEP_TIMEOUT_S,
+        check=True,
+    )
+    loaded = [name for name in done.stdout.split() if name.startswith("outcry.")]
+    expected = r"outcry\.(features(\.\w+(\.declaration)?|\.parts\.\w+)?|primitives.*)"
+    assert "outcry.features.loans.declaration" in loaded
+    assert [name for name in loaded if not re.fullmatch(expected, name)] == []
+
+
 @pytest.mark.cluster
 async def test_a_running_node_imports_neither_py_evm_nor_eth_tester(tmp_path: Path) -> None:
     with Cluster(tmp_path) as cluster:

@@ -37,7 +37,7 @@ def lint_skeleton(folder: Path, extra: dict[str, str]) -> subprocess.CompletedPr
         (folder / "outcry" / package).mkdir()
         (folder / "outcry" / package / "__init__.py").write_text(extra.get(package, ""))
     sample = folder / "outcry" / "features" / "sample"
-    for part in ("", *get_args(features.Part), "settlement", "holder", "operator"):
+    for part in ("", *get_args(features.Layer), "settlement", "holder", "operator"):
         (sample / part).mkdir()
         (sample / part / "__init__.py").write_text(extra.get(f"sample.{part}", ""))
     for module in ("cli/devnet", "features/sample/cli/devnet", "devnet/lab", "settlement/embedded"):
@@ -109,7 +109,9 @@ def test_the_core_imports_no_further_feature() -> None:
     for path in PRODUCT:
         if not str(path).startswith(allowed):
             source = (PACKAGE / path).read_text()
-            names = re.findall(r"^ *(?:from|import) outcry\.features\.(\w+)", source, re.M)
+            names = re.findall(
+                r"^ *(?:from|import) outcry\.features\.(?!parts\b)(\w+)", source, re.M
+            )
             if names:
                 found.append(" ".join([str(path), *sorted(set(names))]))
     known = Path(__file__).with_name("core_imports.txt").read_text().splitlines()
@@ -131,12 +133,22 @@ def test_the_sdk_has_no_import_cycle() -> None:
 
 def test_the_list_of_features_has_every_folder() -> None:
     folders = {path.parent.name for path in PACKAGE.glob("features/*/__init__.py")}
-    assert sorted(features.NAMES) == sorted(folders)
+    assert sorted(features.NAMES) == sorted(folders - {"parts"})
 
 
 @pytest.mark.parametrize("name", features.NAMES)
-def test_a_features_package_has_only_a_docstring_and_its_requirements(name: str) -> None:
+def test_all_code_of_a_feature_is_in_a_layer(name: str) -> None:
+    """No contract would check a module of another name."""
+    known = {"__init__", "declaration", *get_args(features.Layer)}
+    if name == "states":
+        known |= {"api", "holder", "operator", "settlement"}
+    paths = [path for path in PRODUCT if path.parts[:2] == ("features", name)]
+    assert paths
+    assert {path.with_suffix("").parts[2] for path in paths} <= known
+
+
+@pytest.mark.parametrize("name", features.NAMES)
+def test_a_features_package_has_only_a_docstring(name: str) -> None:
     """Every layer loads it."""
-    docstring, *rest = ast.parse((PACKAGE / "features" / name / "__init__.py").read_text()).body
+    [docstring] = ast.parse((PACKAGE / "features" / name / "__init__.py").read_text()).body
     assert isinstance(docstring.value, ast.Constant)
-    assert re.fullmatch(r"(REQUIRES = \([\w', ]+\))?", "".join(map(ast.unparse, rest)))

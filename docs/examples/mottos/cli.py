@@ -2,9 +2,6 @@
 
 from outcry.cli.connect import send
 from outcry.cli.option_groups import App, SendOptions
-from outcry.cli.registry import Command, Heading
-
-COMMANDS = [Command("motto", Heading.CHAT, __name__, through_vault=True)]
 
 app = App(help="Publish a motto.", no_args_is_help=True)
 

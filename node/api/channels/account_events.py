@@ -2,7 +2,7 @@
 
     for address, view in notify(event, names): ...
 
-Every kind of event has one entry here or in its feature's `ACCOUNT_EVENTS`, also if it concerns no
+Every kind of event has one entry here or in its feature's `account_events`, also if it concerns no
 account: without one the API does not start. An event that changes a balance is sent to its account.
 """
 
@@ -13,7 +13,6 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from outcry import features
 from outcry.answers import account_events as views
 from outcry.answers.accounts import CollectedFeesView
 from outcry.exchange import ParentView
@@ -22,6 +21,7 @@ from outcry.exchange.types import events as happened
 from outcry.exchange.types.actions import Lifetime
 from outcry.exchange.types.events import Event
 from outcry.exchange.views import armed_view
+from outcry.features.parts.service import ServicePart
 from outcry.node.api.channels.event_table import (
     Entry,
     Names,
@@ -226,5 +226,5 @@ _ENTRIES: Final[list[Entry]] = [
 def table() -> dict[type, Notifier]:
     """The entries of the core and of all features. Errors: TypeError if a kind of event has
     none."""
-    entries = [*_ENTRIES, *features.declared("service", "ACCOUNT_EVENTS")]
+    entries = [*_ENTRIES, *ServicePart.gather(lambda part: part.account_events)]
     return complete(entries, Event.__subclasses__())

@@ -10,8 +10,8 @@ from typing import Any, Final, NamedTuple, Protocol, TypeVar
 
 from msgspec.structs import asdict
 
-from outcry import features
 from outcry.answers.activity import AccountFillView
+from outcry.features.parts.service import ServicePart
 from outcry.node.api.routes.accounts import own_trade_view
 from outcry.node.api.routes.offers import private_trade
 from outcry.node.api.texts import hexed
@@ -25,7 +25,7 @@ Row = TypeVar("Row")
 
 
 class FillSource(Protocol):
-    """A feature's additions to the fills of accounts; its service lists them in `FILL_SOURCES`."""
+    """A feature's additions to the fills of accounts, which it declares in `fill_sources`."""
 
     def markets(self, index: Index, account: bytes) -> set[int]:
         """Return the markets in which the feature may have fills of this account."""
@@ -41,7 +41,7 @@ class FillSource(Protocol):
 
 @cache
 def _fill_sources() -> Sequence[FillSource]:
-    return features.declared("service", "FILL_SOURCES")
+    return ServicePart.gather(lambda part: part.fill_sources)
 
 
 class _Found(NamedTuple):

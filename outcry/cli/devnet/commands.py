@@ -28,10 +28,10 @@ from outcry.cli.devnet.live import EXAMPLE as LIVE_EXAMPLE
 from outcry.cli.devnet.live import live, show_page, trade_while_up
 from outcry.cli.devnet.membership import join, leave, release, rotate, start, stop
 from outcry.cli.devnet.simulation import EXAMPLES, simulate
-from outcry.cli.extensions import subcommands
 from outcry.cli.option_groups import App
 from outcry.cli.output import check_folder, check_target, print_table, say, write_json
 from outcry.cli.running import run, sigterm_interrupts
+from outcry.features.parts.cli import CliPart
 
 if TYPE_CHECKING:
     from outcry.devnet.cluster import Cluster
@@ -73,7 +73,7 @@ app.command(epilog="Example: outcry devnet stop v4")(stop)
 app.command(epilog=EXAMPLES)(simulate)
 app.command(epilog=participation.EXAMPLES)(participation.participation)
 app.command(epilog=twins.EXAMPLES)(twins.twins)
-app.add_commands(*subcommands("devnet"))
+app.add_commands(*CliPart.gather(lambda part: part.devnet_commands))
 
 EvmOption = Annotated[
     str, typer.Option("--evm", metavar="KIND", help="EVM chain: embedded, or anvil if installed.")

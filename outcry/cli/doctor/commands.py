@@ -8,10 +8,10 @@ import typer
 
 from outcry.cli.doctor.findings import COLOURS
 from outcry.cli.doctor.known_faults import check_stored_version
-from outcry.cli.extensions import doctor_checks
 from outcry.cli.option_groups import App
 from outcry.cli.options import JsonOption, endpoints, passphrase
 from outcry.cli.output import print_json, progress
+from outcry.features.parts.cli import CliPart
 
 if TYPE_CHECKING:
     from outcry.cli.doctor.findings import Finding
@@ -122,6 +122,7 @@ def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
     if genesis is not None:
         of_chain += vault_checks.check_finality(genesis.exchange.chain_id, config.evm.confirmations)
         of_chain += directory_checks.check_directory(directory.chain, genesis.exchange.chain_id)
+    of_features = CliPart.gather(lambda part: part.doctor_checks)
     return [
         ok("config", f"{config.node.role} {config.node.name}"),
         of_genesis,
@@ -131,7 +132,7 @@ def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
         of_journal,
         *of_running,
         *checks.check_protocol(config, genesis),
-        *(finding for check in doctor_checks for finding in check(config, genesis)),
+        *(finding for check in of_features for finding in check(config, genesis)),
         disk_checks.check_disk(config),
         *disk_checks.check_history(config, genesis),
         *check_database(config, genesis),

@@ -27,10 +27,10 @@ from outcry.cli.exits.vault import (
     notes_recipient,
     open_vault,
 )
-from outcry.cli.extensions import exit_kit_files, exit_kit_ledgers
 from outcry.cli.option_groups import App
 from outcry.cli.options import MAIN_ACCOUNT, WALLET_DEFAULT, JsonOption, WalletOption
 from outcry.cli.output import check_folder, print_json_line, say, waiting_may_end
+from outcry.features.parts.cli import CliPart
 
 if TYPE_CHECKING:
     from outcry.cli.exits.kit import Kit
@@ -235,10 +235,10 @@ def _save(
     replace_file(directory.absolute() / TABLE_FILE, exits.rebuild.table().encode())
     replace_file(directory.absolute() / "exit.py", program().encode())
     replace_file(directory.absolute() / KIT_FILE, msgspec.json.format(msgspec.json.encode(kit)))
-    for keep in exit_kit_ledgers:
+    for keep in CliPart.gather(lambda part: part.exit_kit_ledgers):
         keep(exits, wallet, directory.absolute())
     if pool is not None:
-        for write in exit_kit_files:
+        for write in CliPart.gather(lambda part: part.exit_kit_files):
             write(PoolExit(exits, pool), keys, directory.absolute())
     if as_json:
         print_json_line({"directory": str(directory), "rollup": exits.number, "steps": len(steps)})

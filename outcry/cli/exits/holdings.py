@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 from outcry.cli.exits.cost import VAULT_GAS, Cost
 from outcry.cli.exits.vault import KIT_DEFAULT, amount_text, paid_tokens, pay, send
-from outcry.cli.extensions import exit_holdings
+from outcry.features.parts.cli import CliPart
 from outcry.primitives.faults import Fault
 
 if TYPE_CHECKING:
@@ -141,7 +141,7 @@ class ExitRequest:
         from outcry.settlement.pool_exit import PoolExit
 
         self.pool, self.holdings = PoolExit(self.exits, last) if last else None, []
-        for find in exit_holdings:
+        for find in CliPart.gather(lambda part: part.exit_holdings):
             with self.attempt(POOL):
                 for found in find(self):
                     self.holdings.append(found)

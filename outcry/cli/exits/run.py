@@ -23,9 +23,9 @@ from outcry.cli.exits.kit import Kit
 from outcry.cli.exits.losses import LossHoldings
 from outcry.cli.exits.tables import TableSources, warn_of_omissions
 from outcry.cli.exits.vault import final_claims, follow, pool_file, saved_pool
-from outcry.cli.extensions import exit_ledgers
 from outcry.cli.faults import KitUnusable
 from outcry.cli.output import progress, say
+from outcry.features.parts.cli import CliPart
 from outcry.settlement import ChainFault, Payment, TransactionReverted
 from outcry.settlement.exits import by_priority
 from outcry.settlement.faults import PoolOutdated
@@ -50,7 +50,8 @@ class ExitRun:
         self.estimate: Estimate | None = None
         self.losses = LossHoldings(request)
         self._read_vault()
-        self.ledgers = [ledger for find in exit_ledgers for ledger in find(request)]
+        finders = CliPart.gather(lambda part: part.exit_ledgers)
+        self.ledgers = [ledger for find in finders for ledger in find(request)]
 
     @property
     def in_vault(self) -> list[VaultHoldings]:

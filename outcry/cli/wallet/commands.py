@@ -8,7 +8,6 @@ import typer
 
 from outcry.cli.account_names import check_who, receiver_of
 from outcry.cli.connect import as_trader, finish, money_may_be_left, open_trader, open_wallet, send
-from outcry.cli.extensions import Remark, wallet_remarks
 from outcry.cli.option_groups import App, OwnerOptions, OwnerSendOptions, SendOptions, TraderOptions
 from outcry.cli.options import (
     MAIN_ACCOUNT,
@@ -20,22 +19,20 @@ from outcry.cli.options import (
 )
 from outcry.cli.other_balances import money_elsewhere, remark_fields, remark_on_end
 from outcry.cli.output import instant, print_json, print_table, progress, say, waiting_may_end
+from outcry.cli.remarks import Remark
 from outcry.cli.routing import addresses
 from outcry.cli.wallet.api_key import api_key
 from outcry.cli.wallet.ended import mark_as_ended, print_ended
 from outcry.cli.wallet.files import import_key, new, new_key, recover, show
 from outcry.cli.wallet.held import HeldUnits, proven_units, told_units
-from outcry.cli.wallet.other_chains import (
-    ChainTransfer,
-    TransferOptions,
-    check_for_vault,
-    swap_with_chain,
-)
+from outcry.cli.wallet.other_chains import check_for_vault, swap_with_chain
 from outcry.cli.wallet.payments import payment
 from outcry.cli.wallet.secret_keys import change_passphrase, export_key, show_phrase
 from outcry.cli.wallet.sign_in import sign_in
+from outcry.cli.wallet.transfer_options import ChainTransfer, TransferOptions
 from outcry.cli.wallet.withdrawal_waits import announce_alarm, announce_unclaimed
 from outcry.cli.whole_balance import owned_amount
+from outcry.features.parts.cli import CliPart
 from outcry.primitives.amounts import COIN_DECIMALS, format_units
 
 if TYPE_CHECKING:
@@ -102,7 +99,7 @@ def balance(options: TraderOptions, evm: EvmOption = "", chains: ChainsOption = 
         else:
             with suppress(RefusedByNode):  # nothing was deposited yet
                 remarks = await money_elsewhere(trader, await trader.account(trader.address))
-        for find in wallet_remarks:
+        for find in CliPart.gather(lambda part: part.wallet_remarks):
             remarks += await find(trader.wallet, options.wallet, chains)
         needs_account = not (evm or remarks)
         held = await told_units(trader, needs_account=needs_account)

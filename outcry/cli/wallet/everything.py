@@ -8,7 +8,7 @@ import typer
 
 from outcry.cli.connect import SAFE_TO_REPEAT, as_trader, money_may_be_left, sending_may_end
 from outcry.cli.output import LINE_S, confirm, instant, print_json, progress, say
-from outcry.cli.wallet.other_chains import TransferOptions
+from outcry.cli.wallet.transfer_options import TransferOptions
 from outcry.primitives.amounts import COIN_DECIMALS, format_units
 from outcry.primitives.text.human_text import harmless
 

@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING
 
 import trio
 
-from outcry import features
 from outcry.answers.accounts import KeyView
 from outcry.client import faults
 from outcry.client.envelopes.delivery import Delivery
@@ -40,6 +39,7 @@ from outcry.exchange.envelope import envelope_id, seal_envelope, sign_envelope
 from outcry.exchange.types.actions import Action, Fence, Place, Reduce, Replace
 from outcry.exchange.types.faults import MalformedEnvelope
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.features.parts.types import TypesPart
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.sealing import Group, Sealer
 from outcry.primitives.secp256k1 import checksum_address
@@ -410,10 +410,8 @@ class Submitter:
 @cache
 def _always_sealed() -> list[tuple[tuple[type[Action], ...], Callable[[Action], bool]]]:
     """Each feature's actions that need a seal, and its test for those that close a position."""
-    return [
-        (tuple(module.ALWAYS_SEALED), getattr(module, "closes_position", lambda _: False))
-        for module in features.submodules("client", "sealing")
-    ]
+    parts = TypesPart.declared().values()
+    return [(tuple(part.always_sealed()), part.closes_position) for part in parts]
 
 
 def _path(account: bytes) -> str:

@@ -3,8 +3,8 @@
     sheet = await read_sheet(viewer, "XOM-USD2")      # None if the genesis has the terms
     print(sheet, sheet.fingerprint)
 
-A subject is the symbol of a market or token, or `KIND:KEY`. A feature adds kinds with `READERS`
-in its module `client.terms`.
+A subject is the symbol of a market or token, or `KIND:KEY`. A feature adds kinds with the
+`sheet_readers` of its declaration.
 """
 
 from __future__ import annotations
@@ -15,10 +15,10 @@ from typing import TYPE_CHECKING, Final
 
 import msgspec
 
-from outcry import features
 from outcry.client import amounts
 from outcry.client.faults import NodeMisbehaved, UnknownSymbol
 from outcry.exchange.types.faults import UnknownOffer
+from outcry.features.parts.client import ClientPart
 from outcry.primitives.amounts import to_tokens
 from outcry.primitives.hashing import digest
 from outcry.primitives.secp256k1 import checksum_address
@@ -196,6 +196,4 @@ async def _read_offer(viewer: Viewer, key: str) -> TermSheet:
 @cache
 def _readers() -> dict[str, SheetReader]:
     readers: dict[str, SheetReader] = {PAYOUT_FEE: _read_payout_fee, "offer": _read_offer}
-    for module in features.submodules("client", "terms"):
-        readers |= module.READERS
-    return readers
+    return readers | dict(ClientPart.gather(lambda part: part.sheet_readers))

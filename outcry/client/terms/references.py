@@ -1,7 +1,7 @@
 """Finds the markets, tokens and other subjects that an action names by number.
 
 It goes by the types of the action's fields, so a new action is covered without new code. A feature
-lists fields that hold other numbers in `NUMBERED` in its module `client.terms`.
+lists fields that hold other numbers in the `subjects` of its declaration.
 """
 
 from collections.abc import Iterator
@@ -10,8 +10,8 @@ from typing import Final, get_args, get_type_hints
 
 import msgspec
 
-from outcry import features
 from outcry.exchange.types.actions import MarketId, TokenId
+from outcry.features.parts.types import TypesPart
 
 MARKET: Final = "market"
 TOKEN: Final = "token"
@@ -37,8 +37,8 @@ def _fields(shape: type[msgspec.Struct]) -> list[tuple[str, str]]:
     """The fields that can name a subject, each with its kind."""
     hints = get_type_hints(shape, include_extras=True)
     kinds = {name: _kind(hints[name]) for name in shape.__struct_fields__}
-    for module in features.submodules("client", "terms"):
-        kinds |= getattr(module, "NUMBERED", {}).get(shape, {})
+    declared = TypesPart.gather(lambda part: part.subjects)
+    kinds |= {field: kind for action, field, kind in declared if action is shape}
     return [(name, kind) for name, kind in kinds.items() if kind]
 
 

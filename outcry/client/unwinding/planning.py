@@ -8,7 +8,6 @@ from functools import cache, partial
 from hashlib import blake2b
 from typing import TYPE_CHECKING, Final
 
-from outcry import features
 from outcry.answers.holdings import HoldingRow
 from outcry.client.evm.payable import check_vault_runs
 from outcry.client.faults import NOT_FOUND, ClientFault, NodeUnreachable, RefusedByNode
@@ -21,6 +20,7 @@ from outcry.client.wallet import SCOPE_DEFAULT, Wallet
 from outcry.evm.sending import FEE
 from outcry.exchange.envelope import Scope
 from outcry.exchange.types.faults import UnknownAccount
+from outcry.features.parts.client import ClientPart
 from outcry.primitives.faults import Fault
 
 if TYPE_CHECKING:
@@ -38,8 +38,8 @@ _NO_HOLDINGS: Final = "this node lists no holdings, so amounts and waits may be 
 @cache
 def planners() -> list[Planner]:
     """Return the planners of the core and of all features, in the order of their steps."""
-    modules = (accounts, *features.submodules("client", "moving"))
-    return sorted((one for module in modules for one in module.PLANNERS), key=lambda one: one.stage)
+    found = (*accounts.PLANNERS, *ClientPart.gather(lambda part: part.planners))
+    return sorted(found, key=lambda one: one.stage)
 
 
 async def make_plan(trader: Trader, chosen: Sequence[Planner], progress: Stages) -> WithdrawalPlan:

@@ -7,6 +7,7 @@ A network upgrades to a version with an epoch, and every block is executed by th
 time. A file says what its version changes, and nothing else says so.
 """
 
+from dataclasses import replace
 from functools import reduce
 from operator import or_
 from typing import Any, Final
@@ -24,11 +25,21 @@ from outcry.exchange.protocol import (
 )
 from outcry.exchange.protocol.rules import Rules
 from outcry.exchange.types.reports import ValidatorReport
+from outcry.features.parts.rules import RulesPart
 from outcry.primitives import codec
 
 REPORT_BYTES_MAX: Final = 1_024  # a longer answer in a link is no `ValidatorReport`
 
-VERSIONS: Final[tuple[Rules, ...]] = (
+
+def _with_further_features(*versions: Rules) -> tuple[Rules, ...]:
+    """Append to the newest version the declared classes that no version has given a place."""
+    placed = {kind for rules in versions for kind in rules.features}
+    further = [kind for kind in RulesPart.gather(lambda part: part.classes) if kind not in placed]
+    *earlier, newest = versions
+    return (*earlier, replace(newest, features=(*newest.features, *further)))
+
+
+VERSIONS: Final = _with_further_features(
     version_1.RULES,
     version_2.RULES,
     version_3.RULES,

@@ -4,7 +4,6 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from outcry.exchange.feature import Feature
-from outcry.features import class_name, load
 from outcry.primitives import codec
 from outcry.primitives.fix_mark import marked_as_fix
 from outcry.primitives.hashing import digest
@@ -25,12 +24,6 @@ class Rules:
     changes: str
     features: tuple[type[Feature], ...] = ()
     is_fix: bool = False
-
-    @staticmethod
-    def feature(name: str) -> type[Feature]:
-        """The class in `features/<name>/rules` that has the folder's name: `Loans` for "loans"."""
-        kind: type[Feature] = getattr(load(name, "rules"), class_name(name))
-        return kind
 
     @cached_property
     def digest(self) -> bytes:

@@ -7,8 +7,10 @@ from outcry.exchange.guard.allowances import VaultAllowances
 from outcry.exchange.money.fee_parameters import FeeParameters
 from outcry.exchange.protocol.rules import Rules
 from outcry.exchange.work.parameters import WorkParameters
+from outcry.features.feeds.rules import Feeds
 from outcry.features.governance.rules import Governance
 from outcry.features.keepers.rules import Keepers
+from outcry.features.outcomes.rules import Outcomes
 from outcry.features.staking.rules.checks import Checks
 from outcry.features.staking.rules.commissions import Commissions
 from outcry.features.staking.rules.delegations import Delegations
@@ -38,8 +40,8 @@ RULES: Final[Rules] = Rules(
         EpochLength,
         ValidatorTrees,
         VaultAllowances,
-        Rules.feature("feeds"),
-        Rules.feature("outcomes"),
+        Feeds,
+        Outcomes,
         Governance,
         FeeParameters,
     ),

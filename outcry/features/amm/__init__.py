@@ -1,3 +1,1 @@
 """Liquidity pools inside the order books, conversions, and flash loans."""
-
-REQUIRES = ("listings", "pricing")

@@ -1,3 +1,1 @@
 """Credentials: issuers vouch for people, who show only what is asked."""
-
-REQUIRES = ("amm", "leases", "listings", "pricing", "rooms")

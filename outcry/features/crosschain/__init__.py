@@ -1,3 +1,1 @@
 """Deposits from other chains and withdrawals to them, as atomic swaps with a joint key."""
-
-REQUIRES = ("names", "pricing", "staking")

@@ -1,3 +1,1 @@
 """Private liquidity: funds of standard ranges, whose shares are notes."""
-
-REQUIRES = ("amm", "notes", "pricing", "staking")

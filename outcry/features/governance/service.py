@@ -93,7 +93,6 @@ async def list_parameter_proposals(call: Call[Nothing, Nothing]) -> queries.Prop
     return queries.ProposalList(views, governance.notice_ms)
 
 
-SERVICES = [GovernanceService]
 ROUTES = [
     Route.of(queries.PARAMETERS, list_parameters),
     Route.of(queries.PROPOSALS, list_parameter_proposals),

@@ -1,3 +1,1 @@
 """Attesters as further keepers of leased files (docs/internals/elections.md)."""
-
-REQUIRES = ("leases", "staking")

@@ -92,6 +92,3 @@ class KeepersService(Service):
                     nursery.start_soon(show, lease, leases[lease].cid, owing[operator])
         if operator in keepers.missed:
             attesting.note_missed("the node has not shown a file that it has to keep")
-
-
-SERVICES = [KeepersService]

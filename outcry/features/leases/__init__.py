@@ -1,3 +1,1 @@
 """Files that validators store for a fee (docs/trading/files.md)."""
-
-REQUIRES = ("staking",)

@@ -1,3 +1,1 @@
 """Spot markets that anyone opens and closes (docs/trading/markets.md)."""
-
-REQUIRES = ("names", "staking")

@@ -17,6 +17,3 @@ class ListingHoldings(HoldingSource):
             if opener.address == address:
                 locked = "until the markets close"
                 yield Holding("bond", "opened markets", token, units, locked, is_reserved=True)
-
-
-HOLDINGS = [ListingHoldings()]

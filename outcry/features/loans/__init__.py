@@ -1,3 +1,1 @@
 """Loans against private positions (docs/trading/loans.md)."""
-
-REQUIRES = ("notes", "perpetuals", "staking")

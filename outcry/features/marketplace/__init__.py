@@ -1,3 +1,1 @@
 """The marketplace: listings of goods and services, purchases in escrow, disputes and reviews."""
-
-REQUIRES = ("amm", "credentials", "leases", "names", "pricing", "staking")

@@ -2,5 +2,3 @@
 
 See docs/operations/moderation.md.
 """
-
-REQUIRES = ("leases", "marketplace")

@@ -1,3 +1,1 @@
 """Private payments with the notes of a shielded pool (docs/trading/private-payments.md)."""
-
-REQUIRES = ("leases",)

@@ -1,3 +1,1 @@
 """Fully collateralised markets on the outcomes of feeds (docs/feeds/outcomes.md)."""
-
-REQUIRES = ("credentials", "feeds", "perpetuals", "pricing", "staking")

@@ -1,3 +1,1 @@
 """Perpetual futures and their price oracle (docs/trading/perpetuals.md)."""
-
-REQUIRES = ("listings", "notes")

@@ -1,3 +1,1 @@
 """Service prices: one table in dollars, paid in the stake token. See docs/trading/fees.md."""
-
-REQUIRES = ("leases", "perpetuals", "staking")

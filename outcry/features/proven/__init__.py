@@ -1,3 +1,1 @@
 """Proven markets: the validators operate a proven state; see docs/internals/proven.md."""
-
-REQUIRES = ("states",)

@@ -1,3 +1,1 @@
 """Community chat rooms, with an owner and moderators (docs/trading/chat.md)."""
-
-REQUIRES = ("names", "staking")

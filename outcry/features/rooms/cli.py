@@ -8,7 +8,6 @@ from outcry.cli.connect import as_viewer, send
 from outcry.cli.option_groups import App, OwnerSendOptions, QueryOptions
 from outcry.cli.options import span
 from outcry.cli.output import person, print_json, print_table, who_text
-from outcry.cli.registry import Command, Heading
 from outcry.features.credentials.cli.options import RequireOption, requirement_of
 
 if TYPE_CHECKING:
@@ -19,7 +18,6 @@ app = App(
     no_args_is_help=True,
     epilog="Example: outcry room list",
 )
-COMMANDS = [Command("room", Heading.CHAT, __name__, through_vault=True)]
 
 _NOBODY = "-"
 _HOUR_S = 3_600

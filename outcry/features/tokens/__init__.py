@@ -1,3 +1,1 @@
 """Tokens and perpetual markets that operators add to a network (docs/operations/tokens.md)."""
-
-REQUIRES = ("listings", "perpetuals")

@@ -7,12 +7,10 @@ import typer
 from outcry.cli.connect import ask, send
 from outcry.cli.option_groups import App, OwnerSendOptions, QueryOptions
 from outcry.cli.output import confirm, instant, print_json, print_table
-from outcry.cli.registry import Command, Heading
 
 if TYPE_CHECKING:
     from outcry.client import Submission, Trader, Viewer
 
-COMMANDS = [Command("token", Heading.TRADING, __name__)]
 
 app = App(
     help="List the tokens of the network, and propose new ones.",

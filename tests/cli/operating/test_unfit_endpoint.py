@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from outcry.features.parts.cli import CliPart
 from outcry.settlement.embedded.rpc import Rpc
 from outcry.testing import local_node
 from tests.waiting import wait_until
@@ -18,7 +19,7 @@ def test_an_endpoint_without_logs_is_reported(outcry, tmp_path, monkeypatch):
         return answer(rpc, body)
 
     monkeypatch.setattr(Rpc, "answer", answer)
-    monkeypatch.setattr("outcry.cli.doctor.commands.doctor_checks", ())  # some ask price sources
+    monkeypatch.setattr(CliPart, "gather", lambda _: [])  # some checks ask price sources
     with local_node(tmp_path / "network", vault=True) as node:
         wait_until(lambda: "endpoint_unfit" in node.log.read_text())
         done = outcry("doctor", "--config", str(node.log.with_name("config.toml")), "--json")

@@ -13,7 +13,6 @@ from outcry.chat.faults import HistoryDamaged
 from outcry.client import RefusedByNode
 from outcry.client.synchronous import Trader
 from outcry.features.notes.service.proofs import Proofs
-from outcry.features.rooms import service as rooms
 from outcry.features.rooms.service.service import RoomsRecorder, RoomsService
 from outcry.node.api.channels.book import BookChannel
 from outcry.node.chat.speakers import Speakers
@@ -102,7 +101,7 @@ def test_a_block_is_recorded_without_rows_that_cannot_be_stored(monkeypatch):
         def add_state(self, record, events, _exchange):
             return record.with_rows([(2**64,)] if events else [])
 
-    monkeypatch.setattr(executor, "recorders", lambda: [*rooms.RECORDERS, Careless()])
+    monkeypatch.setattr(executor, "recorders", lambda: [RoomsRecorder(), Careless()])
     with trading_node() as (node, trader):
         trader.confirm(trader.rooms.set_room("lounge"))
         assert failures(node) > 0

@@ -2,19 +2,16 @@
 
 import re
 from graphlib import CycleError, TopologicalSorter
-from importlib import import_module
 
 import pytest
 
 from outcry import features
+from outcry.features.parts import declaration
 from tests.test_tidy import PACKAGE, PRODUCT, mentioned
 
 pytestmark = pytest.mark.lint
 
-REQUIRES = {
-    name: set(getattr(import_module(f"outcry.features.{name}"), "REQUIRES", ()))
-    for name in features.NAMES
-}
+REQUIRES = {name: set(declaration(name).requires) for name in features.NAMES}
 
 
 def features_imported_by(feature):

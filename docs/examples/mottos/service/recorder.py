@@ -19,6 +19,3 @@ class MottoRecorder(Recorder):
         height, time_ms = record.block.height, record.block.time_ms
         rows = [MottoRow(height, time_ms, event.account, event.text) for event in by_type[MottoSet]]
         return record.with_rows(rows)
-
-
-RECORDERS = [MottoRecorder()]

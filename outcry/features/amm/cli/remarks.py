@@ -3,14 +3,13 @@
 from collections import Counter
 from typing import TYPE_CHECKING
 
-from outcry.cli.extensions import Remark, balance_remarks
+from outcry.cli.remarks import Remark
 from outcry.features.amm.cli.previews import money, money_text
 
 if TYPE_CHECKING:
     from outcry.client import Viewer
 
 
-@balance_remarks.add
 async def liquidity_remark(viewer: "Viewer", address: bytes) -> list[Remark]:
     """A line about positions, rewards and cover; none if the node does not show them."""
     from outcry.client import RefusedByNode

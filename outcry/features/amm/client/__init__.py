@@ -8,7 +8,6 @@ if TYPE_CHECKING:
     from outcry.features.amm.client.performance import Performance as Performance
     from outcry.features.amm.client.planning import PositionPlan as PositionPlan
     from outcry.features.amm.client.routing import Quote as Quote
-    from outcry.features.amm.client.sealing import ALWAYS_SEALED as ALWAYS_SEALED
     from outcry.features.amm.client.trader import AmmTrader as AmmTrader
     from outcry.features.amm.client.viewer import AmmViewer as AmmViewer
 else:

@@ -4,7 +4,6 @@ from collections.abc import Sequence
 
 from outcry.exchange import Event, Exchange
 from outcry.features.amm.rules import Amm
-from outcry.features.amm.service.statistics import VolumeRecorder
 from outcry.features.amm.service.tables import CostBasisRow, LiquidityEntryRow
 from outcry.features.amm.types.events import LiquidityAdded, LiquidityRemoved, PoolTransfer
 from outcry.node.execution.history import Events
@@ -72,6 +71,3 @@ def _empty_payouts(
         for event in events
         if type(event) is LiquidityRemoved and not (event.base or event.quote)
     ]
-
-
-RECORDERS = [LiquidityRecorder(), VolumeRecorder()]

@@ -37,6 +37,3 @@ class PoolHoldings(HoldingSource):
 
     def past(self, exchange: Exchange, address: bytes) -> PastReader | None:
         return pool_holdings(exchange, address)
-
-
-HOLDINGS = [PoolHoldings()]

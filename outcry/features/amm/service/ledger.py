@@ -133,6 +133,3 @@ def _results(reading: LedgerReading, rows: Sequence[LiquidityEntryRow]) -> list[
     if +net and -net:
         return [entry.with_change(*changes[0]).with_change(*changes[1])]
     return [replace(entry, category="payment").with_change(*one) for one in changes]  # rounding
-
-
-LEDGER_SOURCES = [LiquiditySource()]

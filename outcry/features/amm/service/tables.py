@@ -1,6 +1,6 @@
 """The index's tables of transfers between accounts and liquidity pools, and of pools' volumes."""
 
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from outcry.storage import Table
 from outcry.storage.tables import capped_sum
@@ -66,4 +66,4 @@ VOLUMES_OF_POOL: Final = VOLUMES.add_index("volumes_of_pool", *VOLUMES.replace_b
 COST_BASES: Final = Table("cost_bases", CostBasisRow, retention="long")
 BASES_OF_POSITION: Final = COST_BASES.add_index("cost_bases_of_position", "number", "height")
 
-TABLES = [ENTRIES, VOLUMES, COST_BASES]
+TABLES: list[Table[Any]] = [ENTRIES, VOLUMES, COST_BASES]

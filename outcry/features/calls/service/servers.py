@@ -61,5 +61,4 @@ async def list_ice_servers(call: Call[Nothing, Nothing]) -> IceServers:
     return call.node.service(CallServers).for_client(call.client, int(time.time()))
 
 
-SERVICES = [CallServers]
 ROUTES = [Route.of(ICE_SERVERS, list_ice_servers)]

@@ -32,6 +32,3 @@ class CallsSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     stun: Annotated[list[StunUrl], msgspec.Meta(max_length=URLS_MAX)] = []
     turn: Annotated[list[TurnUrl], msgspec.Meta(max_length=URLS_MAX)] = []
     turn_secret: str = "turn.secret"
-
-
-SETTINGS = [("calls", CallsSection)]

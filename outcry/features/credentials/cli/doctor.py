@@ -3,14 +3,12 @@
 from collections.abc import Iterator
 
 from outcry.cli.doctor.findings import Finding, ok, warn
-from outcry.cli.extensions import doctor_checks
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.credentials.lib import scheme
 from outcry.features.credentials.types.errors import AnonCredsMissing
 from outcry.node.config import Config
 
 
-@doctor_checks.add
 def check_credentials(config: Config, genesis: NetworkGenesis | None) -> Iterator[Finding]:
     """Look for the package anoncreds, if the network can have issuers."""
     if config.node.role != "validator" or genesis is None or genesis.exchange.staking is None:

@@ -92,6 +92,3 @@ class CredentialsService(Service):
                 fetched, _peer = await Downloads(blocks, self._node.p2p).fetch([cid], "")
                 return fetched[cid]
         return None
-
-
-SERVICES = [CredentialsService]

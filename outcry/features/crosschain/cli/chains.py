@@ -5,10 +5,10 @@ from typing import TYPE_CHECKING
 
 import typer
 
-from outcry.cli.extensions import Remark, wallet_remarks
 from outcry.cli.option_groups import App
 from outcry.cli.options import WALLET_DEFAULT, ChainsOption, JsonOption, WalletOption
 from outcry.cli.output import print_json, print_table
+from outcry.cli.remarks import Remark
 from outcry.features.crosschain.lib.locations import chains_path
 
 if TYPE_CHECKING:
@@ -50,7 +50,6 @@ def show_chains(
         typer.echo(f"final in about {chain.finality_s:g} s, by {', '.join(chain.endpoints)}")
 
 
-@wallet_remarks.add
 async def chain_balances(wallet: "Wallet", wallet_path: Path, chains: Path | None) -> list[Remark]:
     """A remark for each other chain: what the wallet has there, or why that is unknown."""
     if not (path := chains or chains_path(wallet_path)):

@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 
 from outcry.cli.doctor.findings import Finding, ok, warn
-from outcry.cli.extensions import doctor_checks
 from outcry.cli.running import run
 from outcry.client import Wallet
 from outcry.exchange.types.network import NetworkGenesis
@@ -12,7 +11,6 @@ from outcry.features.crosschain.lib.locations import CHAINS_NAME, chains_path
 from outcry.node.config import Config
 
 
-@doctor_checks.add
 def check_other_chains(config: Config, _genesis: NetworkGenesis | None) -> Iterator[Finding]:
     """Read each listed asset through two endpoints. The node itself needs no other chain."""
     if (path := chains_path(config.path(CHAINS_NAME))) is None:

@@ -3,7 +3,6 @@
 from collections.abc import Sequence
 from pathlib import Path
 
-from outcry.cli.extensions import page_listings
 from outcry.cli.output import say
 from outcry.features.crosschain.client.chains.base import ChainSettings
 from outcry.features.crosschain.client.chains.settings import load_chains
@@ -12,7 +11,6 @@ from outcry.node.directory import Currency, ListedAsset, ListedChain, is_public
 _EVM = "eip155:"
 
 
-@page_listings.add
 def load_page_chains(wallet: Path, chains: Path | None) -> list[ListedChain]:
     """The `page_chains` of the user's file. Errors: `InvalidChainSettings`."""
     return page_chains(load_chains(chains, wallet))

@@ -5,8 +5,8 @@ from typing import TYPE_CHECKING
 
 import msgspec
 
-from outcry.cli.extensions import Remark, balance_remarks
 from outcry.cli.other_balances import quick_answer
+from outcry.cli.remarks import Remark
 from outcry.features.amm.cli.previews import money, money_text
 from outcry.features.crosschain.cli.pending import told_locks
 
@@ -25,7 +25,6 @@ class _Bonds(msgspec.Struct):
     solvers: list[_Bond]
 
 
-@balance_remarks.add
 async def lock_remark(viewer: "Viewer", address: bytes) -> list[Remark]:
     """A line about the account's money in open locks."""
     locked: Counter[int] = Counter()
@@ -35,7 +34,6 @@ async def lock_remark(viewer: "Viewer", address: bytes) -> list[Remark]:
     return _remark(viewer, "cross-chain locks", locked, "outcry crosschain list")
 
 
-@balance_remarks.add
 async def bond_remark(viewer: "Viewer", address: bytes) -> list[Remark]:
     """A line about the account's bond as a solver."""
     told = await quick_answer(

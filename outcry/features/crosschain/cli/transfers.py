@@ -8,9 +8,8 @@ import typer
 
 from outcry.cli.account_names import check_who, receiver_of
 from outcry.cli.connect import as_trader
-from outcry.cli.extensions import chain_transfers
 from outcry.cli.output import confirm, print_json, print_remarks, progress
-from outcry.cli.wallet.other_chains import ChainTransfer, TransferOptions
+from outcry.cli.wallet.transfer_options import ChainTransfer, TransferOptions
 from outcry.cli.whole_balance import free_amount, is_all, left_behind
 from outcry.client import Trader, plain
 from outcry.features.crosschain.cli.following import (
@@ -36,7 +35,6 @@ _RECORD = (
 )
 
 
-@chain_transfers.add
 def transfer(options: TransferOptions, asked: ChainTransfer) -> None:
     """Show the best quote, and carry it out if the user agrees."""
     chain = find_chain(load_chains(options.chains, options.wallet), asked.chain)

@@ -4,7 +4,6 @@ import time
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from outcry.cli.extensions import node_warnings, stored_warnings
 from outcry.features.crosschain.cli.pending import stored_swaps, told_locks
 from outcry.primitives.text.wording import duration_text
 
@@ -28,13 +27,11 @@ _STAKES = {  # by direction and turn
 }
 
 
-@node_warnings.add
 async def warnings_by_node(viewer: "Viewer", wallet: "Wallet") -> list[str]:
     """A line for each unfinished swap that the node or the wallet's journal knows."""
     return swap_warnings(viewer, wallet, await told_locks(viewer, wallet.account))
 
 
-@stored_warnings.add
 def warnings_by_journal(wallet: "Wallet") -> list[str]:
     """A line for each unfinished swap in the wallet's journal."""
     lines = _unseen_lines(stored_swaps(wallet))

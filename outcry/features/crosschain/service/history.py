@@ -47,6 +47,3 @@ def _with_rows(record: ChainRecord, locks: Iterable[SwapLock]) -> ChainRecord:
         for account in (lock.terms.trader, lock.terms.solver)
     ]
     return record.with_rows(rows)
-
-
-RECORDERS = [LockRecorder()]

@@ -34,6 +34,3 @@ class LockHoldings(HoldingSource):
             "bond", "solver", token, locks.solvers.bond(address) - bound, is_reserved=True
         )
         yield Holding("bond", "solver", token, bound, "backs open locks", is_reserved=True)
-
-
-HOLDINGS = [LockHoldings()]

@@ -21,6 +21,3 @@ def _book_end(block: BlockPostings, event: LockChanged) -> None:
         bond.kind = "bond received" if bond.units > 0 else "bond lost"
         bond.category = "income" if bond.units > 0 else "fee"
         bond.reference = reference
-
-
-LEDGER_SOURCES = [SwapSource()]

@@ -67,6 +67,3 @@ class CrosschainService(Service):
 
     def metrics(self) -> Iterator[Metric]:
         return from_statistics("outcry_crosschain", self.statistics(), _SHOWN)
-
-
-SERVICES = [CrosschainService]

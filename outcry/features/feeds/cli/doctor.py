@@ -8,7 +8,6 @@ import msgspec
 from outcry.answers.parameters import ROWS_MAX
 from outcry.cli.doctor.checks import RPC_TIMEOUT_S, own_url
 from outcry.cli.doctor.findings import Finding, blamed, ok, warn
-from outcry.cli.extensions import doctor_checks
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.feeds.rules.feature import REPORTED_FEEDS_ITEMS_MAX
 from outcry.features.feeds.service.settings import FeedsSection
@@ -21,7 +20,6 @@ from outcry.primitives.faults import LocalFault
 from outcry.primitives.text.wording import listed, quoted
 
 
-@doctor_checks.add
 def check_feeds(config: Config, genesis: NetworkGenesis | None) -> Iterator[Finding]:
     """Check the settings, and compare them with the running node's feeds. No source is asked."""
     if genesis is None:

@@ -45,6 +45,3 @@ def _with_ended(record: ChainRecord, feeds: Iterable[Feed]) -> ChainRecord:
 def stored_feed(record: bytes) -> Feed:
     """The feed in a row of the index."""
     return codec.decode(Feed, record, bytes_max=FEED_BYTES_MAX)
-
-
-RECORDERS = [FeedRecorder()]

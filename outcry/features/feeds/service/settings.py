@@ -25,6 +25,3 @@ class FeedsSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     sources: Annotated[dict[str, str], _Kinds] = {}
     intervals_ms: Annotated[dict[str, _Interval], _Kinds] = {}
     contact: _Contact = ""
-
-
-SETTINGS = [("feeds", FeedsSection)]

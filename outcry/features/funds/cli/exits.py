@@ -6,7 +6,6 @@ from typing import Any
 
 from outcry.cli.exits.holdings import ExitRequest, Outcomes, PoolHoldings
 from outcry.cli.exits.vault import UNSENT, money_text
-from outcry.cli.extensions import exit_holdings
 from outcry.settlement.exits import Payment
 from outcry.settlement.fund_exit import FundExit
 
@@ -60,7 +59,6 @@ class FundHoldings(PoolHoldings):
         return [one for holder in holders.items() for one in self._fund.collections(*holder)]
 
 
-@exit_holdings.add
 def find_shares(request: ExitRequest) -> Iterator[PoolHoldings]:
     """The wallet's part of each fund."""
     in_notes = Counter[int]()

@@ -9,7 +9,6 @@ from outcry.exchange.money.accounts import Accounts
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.types.tokens import FIRST_FUND_ID
 from outcry.features.funds.rules.tickets import QueueId
-from outcry.features.funds.service.payments import TicketPaymentRecorder
 from outcry.features.funds.service.tables import ExpiredTicketRow
 from outcry.features.funds.types.events import TicketEnded
 from outcry.features.funds.types.terms import LEVELS
@@ -165,6 +164,3 @@ class ExpiredTicketRecorder(Recorder):
             if event.reason == "expired"
         ]
         return record.with_rows(rows)
-
-
-RECORDERS = [ExpiredTicketRecorder(), TicketPaymentRecorder()]

@@ -24,6 +24,3 @@ class FundHoldings(HoldingSource):
             for (_, token), units in treasury.bonds().items():
                 locked = "allocated by a resolution"
                 yield Holding("fund", "treasury", token, units, locked, is_reserved=True)
-
-
-HOLDINGS = [FundHoldings()]

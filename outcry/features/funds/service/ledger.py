@@ -9,6 +9,3 @@ class FundSource(LedgerSource):
 
     def rules(self) -> PostingRules:
         return dict.fromkeys((SharesTraded, TicketFilled, TicketSponsored))
-
-
-LEDGER_SOURCES = [FundSource()]

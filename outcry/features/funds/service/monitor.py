@@ -195,6 +195,3 @@ class FundMonitor(Service):
 
 def _used_percent(limit: Limit | None) -> int:
     return 0 if limit is None else max(0, 100 - 100 * limit.room // max(1, limit.units))
-
-
-SERVICES = [FundMonitor]

@@ -2,14 +2,13 @@
 
 from typing import TYPE_CHECKING
 
-from outcry.cli.extensions import Remark, market_remarks
 from outcry.cli.output import instant
+from outcry.cli.remarks import Remark
 
 if TYPE_CHECKING:
     from outcry.client import Viewer
 
 
-@market_remarks.add
 async def pending_changes(viewer: "Viewer") -> list[Remark]:
     """A line with the changes of parameters that operators have accepted."""
     if not viewer._known.pending_proposals:

@@ -15,6 +15,3 @@ class LeaseSource(LedgerSource):
 def _book_rent(block: BlockPostings, event: Leased) -> None:
     what = block.context.stake_token, -event.units, f"lease {event.lease}", event.units
     block.add(Posting(event.account, "service fee", "fee", *what))
-
-
-LEDGER_SOURCES = [LeaseSource()]

@@ -38,6 +38,3 @@ class LeasesService(Service):
     def metrics(self) -> Iterator[Metric]:
         if self.storage is not None:
             yield from from_statistics("outcry_keeping", self.storage.statistics(), STORAGE_SHOWN)
-
-
-SERVICES = [LeasesService]

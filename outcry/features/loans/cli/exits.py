@@ -10,7 +10,6 @@ import typer
 
 from outcry.cli.exits.holdings import REPEAT, ExitRequest, Outcomes, PoolHoldings
 from outcry.cli.exits.vault import UNSENT, amount_text, money_text, open_pool, pay
-from outcry.cli.extensions import exit_holdings
 from outcry.cli.output import progress, say
 from outcry.features.notes.cli.exits import PROOFS_MAX, NoteHoldings
 from outcry.features.notes.client.faults import NoSuchPosition
@@ -226,7 +225,6 @@ class LoanHoldings(PoolHoldings):
         return money_text(units, self._lent)
 
 
-@exit_holdings.add
 def find_loans(request: ExitRequest) -> Iterator[PoolHoldings]:
     """The wallet's positions and shares, if anybody has lent.
 

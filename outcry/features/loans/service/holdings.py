@@ -15,6 +15,3 @@ class BidHoldings(HoldingSource):
             units = sum(bids[account].units for bids in loans.sale.bids if account in bids)
             item = "bids for seized collateral"
             yield Holding("orders", item, loans.terms.token, units, is_reserved=True)
-
-
-HOLDINGS = [BidHoldings()]

@@ -21,6 +21,3 @@ def _book_purchase(block: BlockPostings, event: PledgesBought) -> None:
 
 def _book_reward(block: BlockPostings, event: FinderRewarded) -> None:
     block.add(Posting(event.account, "liquidation reward", "income", event.token, event.units))
-
-
-LEDGER_SOURCES = [LiquidationSource()]

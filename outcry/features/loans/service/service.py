@@ -147,6 +147,3 @@ class LoansService(Service):
     def metrics(self) -> Iterator[Metric]:
         if self._is_called_for():
             yield from from_statistics("outcry_watch", self.statistics(), WATCH_SHOWN)
-
-
-SERVICES = [LoansService]

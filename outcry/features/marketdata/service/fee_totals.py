@@ -63,6 +63,3 @@ class OpeningFeesRecorder(Recorder):
         return record.with_rows(
             [OpeningFeesRow(exchange.time_ms, exchange.context.before_ms, totals)]
         )
-
-
-RECORDERS = [OpeningFeesRecorder()]

@@ -3,7 +3,7 @@
 from collections import Counter
 from typing import TYPE_CHECKING
 
-from outcry.cli.extensions import Remark, balance_remarks
+from outcry.cli.remarks import Remark
 from outcry.features.amm.cli.previews import money, money_text
 from outcry.features.marketplace.client.paging import purchase_pages
 
@@ -11,7 +11,6 @@ if TYPE_CHECKING:
     from outcry.client import Viewer
 
 
-@balance_remarks.add
 async def escrow_remark(viewer: "Viewer", address: bytes) -> list[Remark]:
     """A line about open purchases, and one about open sales; none if the node does not tell."""
     from outcry.client import RefusedByNode

@@ -8,7 +8,6 @@ if TYPE_CHECKING:
     from outcry.features.marketplace.client.drafts import DraftShipping as DraftShipping
     from outcry.features.marketplace.client.drafts import DraftVariant as DraftVariant
     from outcry.features.marketplace.client.drafts import ListingDraft as ListingDraft
-    from outcry.features.marketplace.client.sealing import ALWAYS_SEALED as ALWAYS_SEALED
     from outcry.features.marketplace.client.sheets.plans import ImportOptions as ImportOptions
     from outcry.features.marketplace.client.trader import MarketplaceTrader as MarketplaceTrader
     from outcry.features.marketplace.client.viewer import MarketplaceViewer as MarketplaceViewer

@@ -34,6 +34,3 @@ class ShopHoldings(HoldingSource):
         if (placements := exchange.context.get(Placements)) is not None:
             units = sum(bid.units for bid in placements.bids.values() if bid.seller == address)
             yield Holding("orders", "bids for featured places", token, units, is_reserved=True)
-
-
-HOLDINGS = [ShopHoldings()]

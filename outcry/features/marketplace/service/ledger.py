@@ -65,6 +65,3 @@ def _last_payment(block: BlockPostings, account: bytes) -> Posting | None:
     last = next((one for one in block.earlier_payments(account) if one.units), None)
     escrow = escrow_address(block.exchange.network)
     return last if last and (last.kind, last.other) == (PAYMENT, escrow) else None
-
-
-LEDGER_SOURCES = [EscrowSource()]

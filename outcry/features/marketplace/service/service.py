@@ -10,7 +10,6 @@ import trio
 
 from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.service.catalog import WAIT_S_MAX, Catalog
-from outcry.features.marketplace.service.discussions import Discussions
 from outcry.features.marketplace.service.documents import Resolved
 from outcry.features.marketplace.service.faults import CatalogBehind, CatalogDamaged, NoMarketplace
 from outcry.features.marketplace.service.references import Reference
@@ -106,6 +105,3 @@ class CatalogService(Service):
         yield Metric("outcry_catalog_restarts_total", meaning, self._failures, grows=True)
         if self._catalog is not None:
             yield from from_statistics("outcry_catalog", self._catalog.statistics(), CATALOG_SHOWN)
-
-
-SERVICES = [CatalogService, Discussions]

@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 
 from outcry.cli.doctor.findings import Finding, blamed, ok
-from outcry.cli.extensions import doctor_checks
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.notes.service.key_file import KeyFile
 from outcry.features.notes.service.service import Pool, relayer_fees
@@ -12,7 +11,6 @@ from outcry.node.config import Config
 from outcry.primitives.faults import LocalFault
 
 
-@doctor_checks.add
 def check_pool(config: Config, genesis: NetworkGenesis | None) -> Iterator[Finding]:
     """The kernel and `[pool]`. Only the node knows the keys of a pool that was opened later."""
     if genesis is None:

@@ -9,7 +9,6 @@ from typing import Any, Final
 
 from outcry.cli.exits.holdings import ExitRequest, Outcomes, PoolHoldings
 from outcry.cli.exits.vault import KEYS_FILE, UNSENT, open_pool
-from outcry.cli.extensions import exit_holdings, exit_kit_files
 from outcry.cli.output import counted, progress, say
 from outcry.client import Wallet
 from outcry.features.notes.client.spender import spending_key_of
@@ -132,14 +131,12 @@ class NoteHoldings(PoolHoldings):
             return find_keys(self.leaving.way, self._request.keys, self._request.kit / KEYS_FILE)
 
 
-@exit_holdings.add
 def find_notes(request: ExitRequest) -> Iterator[PoolHoldings]:
     """The wallet's notes, if the vault has a pool. Errors: those of `NoteExit`."""
     if request.pool:
         yield NoteHoldings(request, NoteExit(request.pool, request.wallet))
 
 
-@exit_kit_files.add
 def keep_keys(way: PoolExit, file: Path | None, kit: Path) -> None:
     """Have the vault's proving keys in the `kit`, unless every machine can derive them.
 

@@ -11,15 +11,3 @@ routes          the API's routes about the pool
 account_events  what an account's stream says of private payments
 faults          why a node does not relay a spend
 """
-
-from typing import TYPE_CHECKING
-
-from outcry.primitives import lazy_exports
-
-if TYPE_CHECKING:
-    from outcry.features.notes.service.account_events import ACCOUNT_EVENTS as ACCOUNT_EVENTS
-    from outcry.features.notes.service.ledger import LEDGER_SOURCES as LEDGER_SOURCES
-    from outcry.features.notes.service.routes import ROUTES as ROUTES
-    from outcry.features.notes.service.service import SERVICES as SERVICES
-else:
-    __getattr__, __dir__ = lazy_exports.as_imported(__name__)

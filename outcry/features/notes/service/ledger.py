@@ -25,6 +25,3 @@ def _book_unshielding(block: BlockPostings, event: Unshielded) -> None:
 def _book_relaying(block: BlockPostings, event: Carried) -> None:
     what = event.token, event.units, f"pool entry {event.entry}"
     block.add(Posting(event.account, "carrier fee", "income", *what))
-
-
-LEDGER_SOURCES = [ShieldingSource()]

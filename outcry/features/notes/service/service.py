@@ -222,6 +222,3 @@ class Pool(Service):
 
 def _hexed(data: bytes) -> str:
     return "0x" + data.hex()
-
-
-SERVICES = [Pool]

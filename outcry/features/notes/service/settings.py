@@ -31,6 +31,3 @@ class PoolSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     workers: Annotated[int, msgspec.Meta(ge=0, le=WORKERS_MAX)] = 1
     liquidate: bool = True
     provers: Annotated[int, msgspec.Meta(ge=0, le=WORKERS_MAX)] | None = None
-
-
-SETTINGS = [("pool", PoolSection)]

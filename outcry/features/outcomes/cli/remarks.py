@@ -2,14 +2,13 @@
 
 from typing import TYPE_CHECKING, Any
 
-from outcry.cli.extensions import Remark, balance_remarks
 from outcry.cli.other_balances import quick_answer
+from outcry.cli.remarks import Remark
 
 if TYPE_CHECKING:
     from outcry.client import Viewer
 
 
-@balance_remarks.add
 async def outcome_remark(viewer: "Viewer", address: bytes) -> list[Remark]:
     """A line about contracts, orders and bonds; none if the node does not show any."""
     told = await quick_answer(viewer, f"/v1/accounts/0x{address.hex()}/outcomes", dict[str, Any])

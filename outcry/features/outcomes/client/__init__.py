@@ -6,7 +6,6 @@ from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:
     from outcry.features.outcomes.client.execution import OutcomeExecution as OutcomeExecution
-    from outcry.features.outcomes.client.sealing import ALWAYS_SEALED as ALWAYS_SEALED
     from outcry.features.outcomes.client.tickets import OutcomeTicket as OutcomeTicket
     from outcry.features.outcomes.client.trader import OutcomesTrader as OutcomesTrader
     from outcry.features.outcomes.client.viewer import OutcomesViewer as OutcomesViewer

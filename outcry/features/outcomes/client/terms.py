@@ -3,7 +3,6 @@
 from typing import TYPE_CHECKING
 
 from outcry.client.queries.term_sheets import TermSheet, number_in
-from outcry.features.outcomes.types.actions import PlaceOutcome
 
 if TYPE_CHECKING:
     from outcry.client.viewer import Viewer
@@ -26,4 +25,3 @@ async def _read(viewer: "Viewer", key: str) -> TermSheet:
 
 
 READERS = {"outcome": _read}
-NUMBERED = {PlaceOutcome: {"outcome": "outcome"}}

@@ -57,6 +57,3 @@ def _entry_row(record: ChainRecord, event: OutcomeFilled | OutcomePaid) -> Outco
     ticks = ticks_of(event.answer, event.price) if event.is_taker else 0
     amounts = event.units, event.cost, event.fee
     return OutcomeEntryRow(*names, event.side.name.lower(), *sizes, *amounts, ticks)
-
-
-RECORDERS = [OutcomeRecorder()]

@@ -44,6 +44,3 @@ def _payout_ms(exchange: Exchange, market: OutcomeMarket) -> int:
     if market.feed.state == "pending":
         return market.feed.next_ms + exchange.context.the(Feeds).timing.delay_ms
     return exchange.time_ms if market.feed.has_ended else market.feed.next_ms
-
-
-HOLDINGS = [OutcomeHoldings()]

@@ -65,6 +65,3 @@ def _entry(
     names = reading.accounts[row.account], f"outcome {row.outcome}"
     entry = LedgerEntry(row.time_ms, kind, category, *names, reference=reference)
     return entry.with_change(*reading.money(MARGIN_TOKEN, units))
-
-
-LEDGER_SOURCES = [OutcomeSource()]

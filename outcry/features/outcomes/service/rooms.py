@@ -31,6 +31,3 @@ class OutcomeRooms(Service):
         if found is None or outcomes is None or (number := int(found[1])) > outcomes.opened:
             return "unknown"
         return "open" if number in outcomes.markets.by_number else "ended"
-
-
-SERVICES = [OutcomeRooms]

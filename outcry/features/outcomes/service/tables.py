@@ -1,6 +1,6 @@
 """The index's tables of outcome markets that have paid out, and of all fills and payouts."""
 
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from outcry.storage import Table
 
@@ -57,4 +57,4 @@ TRADES_OF_OUTCOME: Final = ENTRIES.add_index(
     "trades_of_outcome", "outcome", "position", where="trade_ticks > 0", is_deferred=True
 )
 
-TABLES = [PAID, ENTRIES]
+TABLES: list[Table[Any]] = [PAID, ENTRIES]

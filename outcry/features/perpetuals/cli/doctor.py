@@ -4,7 +4,6 @@ from collections.abc import Iterator
 from contextlib import closing
 
 from outcry.cli.doctor.findings import Finding, blamed, ok, warn
-from outcry.cli.extensions import doctor_checks
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.perpetuals.rules.terms import terms_of
 from outcry.features.perpetuals.service.oracle.chain.sources import ChainPrices, ChainSource
@@ -15,7 +14,6 @@ from outcry.node.config import Config
 from outcry.primitives.faults import LocalFault
 
 
-@doctor_checks.add
 def check_oracle(config: Config, genesis: NetworkGenesis | None) -> Iterator[Finding]:
     """Whether a validator's sources of prices can be used and are enough. No exchange is asked."""
     if genesis is None or config.node.role != "validator":

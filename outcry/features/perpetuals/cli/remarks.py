@@ -2,14 +2,13 @@
 
 from typing import TYPE_CHECKING
 
-from outcry.cli.extensions import Remark, balance_remarks
+from outcry.cli.remarks import Remark
 from outcry.features.perpetuals.cli.tables import margin_row, margins_or_none, position_row
 
 if TYPE_CHECKING:
     from outcry.client import MarginView, Viewer
 
 
-@balance_remarks.add
 async def margin_remark(viewer: "Viewer", address: bytes) -> list[Remark]:
     """A line about each margin that has something, which is not among the balances."""
     margins = await margins_or_none(viewer, address)

@@ -81,6 +81,3 @@ def _is_part(entry: MarginEntryRow, fill: AccountFillView) -> bool:
     lots = entry.size if fill.side == "buy" else -entry.size
     is_alike = (entry.height, entry.price, entry.fee) == (fill.height, fill.price, fill.fee)
     return is_alike and 0 < lots <= fill.size
-
-
-FILL_SOURCES = [PositionFills()]

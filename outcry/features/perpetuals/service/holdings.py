@@ -28,6 +28,3 @@ class MarginHoldings(HoldingSource):
 
     def index_prices(self, exchange: Exchange) -> Iterator[IndexPrice]:
         return index_prices(exchange)
-
-
-HOLDINGS = [MarginHoldings()]

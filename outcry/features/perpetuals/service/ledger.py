@@ -75,6 +75,3 @@ def _entry(
     account = reading.accounts[row.account]
     entry = LedgerEntry(row.time_ms, kind, category, account, market, reference=reference)
     return entry.with_change(*reading.money(row.token, units))
-
-
-LEDGER_SOURCES = [MarginSource()]

@@ -11,7 +11,6 @@ from typing import Final
 from outcry.exchange import Event, Exchange
 from outcry.exchange.types.actions import Side
 from outcry.features.perpetuals.rules.backstops import BackstopOffer
-from outcry.features.perpetuals.service.index_prices import IndexPriceRecorder, PriceRecorder
 from outcry.features.perpetuals.service.tables import InstalmentRow, LiquidationRow, MarginEntryRow
 from outcry.features.perpetuals.types.events import (
     BackstopPlaced,
@@ -132,6 +131,3 @@ class BackstopRecorder(Recorder):
             if isinstance(offer, BackstopOffer):
                 orders[place] = row._replace(kind="backstop", filled=row.size - offer.left)
         return replace(record, orders=orders)
-
-
-RECORDERS = [MarginRecorder(), BackstopRecorder(), IndexPriceRecorder(), PriceRecorder()]

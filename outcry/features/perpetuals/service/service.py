@@ -77,6 +77,3 @@ def market_metrics(markets: Sequence[PerpetualView]) -> Iterator[Metric]:
         yield Metric("outcry_perpetual_reporting_ratio", text, view.reporting_ppm / PPM, labels)
         text = "Accounts with a position in this market that lack maintenance margin."
         yield Metric("outcry_perpetual_waiting_liquidations", text, view.waiting, labels)
-
-
-SERVICES = [PerpetualsService]

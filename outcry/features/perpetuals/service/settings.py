@@ -83,6 +83,3 @@ class OracleSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         for asset in (*self.chainlink, *self.uniswap):
             if not asset.isalnum() or asset != asset.upper():
                 raise ValueError(f"{asset!r} is not an asset; write it in capitals, such as BTC")
-
-
-SETTINGS = [("oracle", OracleSection)]

@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from outcry.primitives.text.intervals import HOUR_MS, interval_start
 from outcry.storage import Table
@@ -179,4 +179,11 @@ FUNDING_HOURS_OF_MARKET: Final = FUNDING_HOURS.add_index(
     "funding_hours_of_market", *FUNDING_HOURS.replace_by, is_unique=True
 )
 
-TABLES = [ENTRIES, INSTALMENTS, LIQUIDATIONS, INDEX_PRICES, PRICE_CANDLES, FUNDING_HOURS]
+TABLES: list[Table[Any]] = [
+    ENTRIES,
+    INSTALMENTS,
+    LIQUIDATIONS,
+    INDEX_PRICES,
+    PRICE_CANDLES,
+    FUNDING_HOURS,
+]

@@ -51,6 +51,3 @@ def _entry(reading: LedgerReading, row: ServicePaymentRow) -> LedgerEntry:
     else:
         entry, sign = entry.with_fee(*reading.money(row.token, row.units)), -1
     return entry.with_change(*reading.money(row.token, sign * row.units))
-
-
-LEDGER_SOURCES = [ServiceSource()]

@@ -58,6 +58,3 @@ async def list_service_payments(call: Call[ServicePaymentsQuery, Nothing]) -> Se
             for it in rows
         ]
     )
-
-
-RECORDERS = [PaymentsRecorder()]

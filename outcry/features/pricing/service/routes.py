@@ -6,13 +6,8 @@ from outcry.answers.parameters import AccountQuery
 from outcry.answers.queries import Nothing
 from outcry.exchange.types.genesis import PPM
 from outcry.features.pricing.rules import Pricing
-from outcry.features.pricing.service.downloads import (
-    DownloadMeter,
-    read_download_credit,
-    read_paid_file,
-)
+from outcry.features.pricing.service.downloads import read_download_credit, read_paid_file
 from outcry.features.pricing.service.payments import list_service_payments
-from outcry.features.pricing.service.premium import PremiumChat
 from outcry.features.pricing.types import queries
 from outcry.features.pricing.types.errors import NoPaidServices
 from outcry.features.pricing.types.queries import (
@@ -71,7 +66,6 @@ async def read_validator_income(call: Call[Nothing, Nothing]) -> ValidatorIncome
     return ValidatorIncome(sources)
 
 
-SERVICES = [PremiumChat, DownloadMeter]
 ROUTES = [
     Route.of(queries.PRICES, read_service_prices),
     Route.of(queries.SUBSCRIPTIONS, read_subscriptions),

@@ -13,6 +13,3 @@ class DownloadsSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """The section `[downloads]`. Without an `account`, a validator's operator is paid."""
 
     account: Annotated[str, _ADDRESS] = ""
-
-
-SETTINGS = [("downloads", DownloadsSection)]

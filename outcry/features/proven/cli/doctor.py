@@ -6,7 +6,6 @@ from importlib.util import find_spec
 from outcry.cli.connect import ask
 from outcry.cli.doctor.checks import ask_running, is_of, own_url
 from outcry.cli.doctor.findings import Finding, blamed, fail, ok, warn
-from outcry.cli.extensions import doctor_checks
 from outcry.client import parse_address
 from outcry.client.faults import ClientFault
 from outcry.exchange.types.network import NetworkGenesis
@@ -21,7 +20,6 @@ from outcry.primitives.runtime.installing import install_advice
 from outcry.settlement import ChainFault
 
 
-@doctor_checks.add
 def check_proven(config: Config, genesis: NetworkGenesis | None) -> Iterator[Finding]:
     """`[proven]`; and if the node runs and names a state, its contracts, keys and backlog."""
     settings = config.section(ProvenSection)

@@ -4,8 +4,8 @@ from typing import TYPE_CHECKING
 
 import msgspec
 
-from outcry.cli.extensions import Remark, market_remarks
 from outcry.cli.other_balances import quick_answer
+from outcry.cli.remarks import Remark
 
 if TYPE_CHECKING:
     from outcry.client import Viewer
@@ -24,7 +24,6 @@ class _Status(msgspec.Struct):
     operated: _State | None
 
 
-@market_remarks.add
 async def proven_markets(viewer: "Viewer") -> list[Remark]:
     """A line that names the proven markets, and says if they wait."""
     status = await quick_answer(viewer, "/v1/proven", _Status)

@@ -2,14 +2,13 @@
 
 from typing import TYPE_CHECKING, Any
 
-from outcry.cli.extensions import Remark, balance_remarks
 from outcry.cli.other_balances import quick_answer
+from outcry.cli.remarks import Remark
 
 if TYPE_CHECKING:
     from outcry.client import Viewer
 
 
-@balance_remarks.add
 async def proven_remark(viewer: "Viewer", address: bytes) -> list[Remark]:
     """The balances in the proven ledger, and what each ledger guarantees."""
     told = await quick_answer(viewer, f"/v1/owners/0x{address.hex()}/proven", dict[str, Any])

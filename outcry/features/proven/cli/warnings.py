@@ -3,7 +3,6 @@
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from outcry.cli.extensions import node_warnings
 from outcry.cli.other_balances import quick_answer
 from outcry.primitives.faults import Fault
 
@@ -14,7 +13,6 @@ LINES_MAX = 10  # further void entries are left to `outcry proven history`
 _REPEATED = "deposit", "forced_withdrawal"  # in a later block
 
 
-@node_warnings.add
 async def void_entries(viewer: "Viewer", wallet: "Wallet") -> list[str]:
     """A line for each void trade or payment of which the wallet was not told."""
     if not (wallet.path and wallet.store("states").path().is_dir()):

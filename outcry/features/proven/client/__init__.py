@@ -14,7 +14,6 @@ from typing import TYPE_CHECKING
 from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:
-    from outcry.features.proven.client.sealing import ALWAYS_SEALED as ALWAYS_SEALED
     from outcry.features.proven.client.trader import ProvenSubmission as ProvenSubmission
     from outcry.features.proven.client.trader import ProvenTrader as ProvenTrader
     from outcry.features.proven.client.viewer import ProvenViewer as ProvenViewer

@@ -35,6 +35,3 @@ class ProvenHoldings(HoldingSource):
 
     def past(self, exchange: Exchange, address: bytes) -> PastReader | None:
         return proven_holdings(exchange, address)
-
-
-HOLDINGS = [ProvenHoldings()]

@@ -124,6 +124,3 @@ def _movement(
     if one.fee:
         entry = entry.with_fee(*reading.money(token, one.fee))
     return entry.with_change(*reading.money(token, one.units if sign > 0 else -one.units - one.fee))
-
-
-LEDGER_SOURCES = [ProvenSource()]

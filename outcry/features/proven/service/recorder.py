@@ -115,6 +115,3 @@ def _open_orders(ledger: ProvenLedger, height: int) -> Iterator[ProvenOrderRow]:
         side, price, lots = market.limit(order)
         fields = ledger.owners[order.account], *key, market.symbol, int(side), price, lots
         yield ProvenOrderRow(height, 0, *fields, order.until, lots - taken.lots, last.get(key, 0))
-
-
-RECORDERS = [ProvenRecorder()]

@@ -25,6 +25,3 @@ class ProvenSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     keys: str = ""
     turn_ms: _Turn | None = None
     takeover_ms: _Turn = 600_000
-
-
-SETTINGS = [("proven", ProvenSection)]

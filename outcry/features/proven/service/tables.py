@@ -3,7 +3,7 @@
 Each state numbers its accounts anew, so the column `account` holds an `indexed_account`.
 """
 
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from outcry.storage import Table, Update
 from outcry.storage.tables import capped_sum, merged_prices
@@ -227,4 +227,4 @@ TOKENS_BY_NUMBER: Final = TOKENS.add_index(
     "proven_tokens_by_number", *TOKENS.replace_by, is_unique=True
 )
 
-TABLES = [BLOCKS, ORDERS, ENTRIES, CANDLES, UNLISTED, TOKENS]
+TABLES: list[Table[Any]] = [BLOCKS, ORDERS, ENTRIES, CANDLES, UNLISTED, TOKENS]

@@ -14,6 +14,3 @@ class RoomHoldings(HoldingSource):
         for (opener, token), units in exchange.context.the(Rooms).bonds().items():
             if opener.address == address:
                 yield Holding("bond", "chat rooms", token, units, is_reserved=True)
-
-
-HOLDINGS = [RoomHoldings()]

@@ -51,7 +51,3 @@ def _open_rooms(exchange: Exchange) -> Iterator[RoomRow]:
         request, since_ms = room.request, room.since_ms
         rules = request.slow_ms, request.keep_hours, b"".join(request.moderators)
         yield RoomRow(chat_name(request.name), 0, since_ms, since_ms, room.account.address, *rules)
-
-
-RECORDERS = [RoomsRecorder()]
-SERVICES = [RoomsService]

@@ -2,13 +2,12 @@
 
 from typing import TYPE_CHECKING
 
-from outcry.cli.extensions import Remark, balance_remarks
+from outcry.cli.remarks import Remark
 
 if TYPE_CHECKING:
     from outcry.client import Viewer
 
 
-@balance_remarks.add
 async def delegation_remark(viewer: "Viewer", address: bytes) -> list[Remark]:
     """A line about delegated and unbonding tokens; none if the node does not show them."""
     from outcry.client import RefusedByNode

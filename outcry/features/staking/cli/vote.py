@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING, Annotated, Any, Literal
 import typer
 
 from outcry.cli.connect import as_trader, ask, finish, open_viewer
-from outcry.cli.extensions import subcommands
 from outcry.cli.option_groups import App, OwnerOptions, QueryOptions
 from outcry.cli.output import instant, print_json, print_table, say
+from outcry.features.parts.cli import CliPart
 from outcry.features.staking.cli import admission
 
 if TYPE_CHECKING:
@@ -313,7 +313,7 @@ def abstain(options: OwnerOptions) -> None:
     cast_vote(motion, options)
 
 
-for further in admission.app, *subcommands("votes"):
+for further in admission.app, *CliPart.gather(lambda part: part.vote_commands):
     app.add_commands(further)
 
 

@@ -71,6 +71,3 @@ def _delegation(exchange: Exchange, item: Delegation, token: int) -> Iterator[Ho
 
 def _rewards(token: int, units: int) -> Holding:
     return Holding("delegation", "rewards", token, units, "until they are paid")
-
-
-HOLDINGS = [StakeHoldings(), DelegationHoldings()]

@@ -63,6 +63,3 @@ def _book_delegation(block: BlockPostings, event: DelegationChanged) -> None:
     elif event.change == "released":
         book("delegation released", "internal", event.units)
         book("transfer out", "internal", -event.units)
-
-
-LEDGER_SOURCES = [StakeSource()]

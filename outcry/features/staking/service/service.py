@@ -8,7 +8,6 @@ from outcry.answers.node import OwnView, Status
 from outcry.consensus.participation import SCORE_ONE
 from outcry.exchange.governance.resolutions import Resolutions
 from outcry.features.staking.rules.convictions import Convictions, ExemptObjections
-from outcry.features.staking.service.attesting import Attesting
 from outcry.features.staking.service.directory import Validators
 from outcry.node.service import Service
 from outcry.node.telemetry.metrics import Metric
@@ -64,6 +63,3 @@ def _own_metrics(own: OwnView | None) -> Iterator[Metric]:
     yield Metric(
         "outcry_own_score", "The score of this validator, from 0 to 1.", own.score / SCORE_ONE
     )
-
-
-SERVICES = [Validators, StakingService, Attesting]

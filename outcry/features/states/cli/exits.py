@@ -10,7 +10,6 @@ from typing import Any, Final
 from outcry.cli.exits.cost import Cost
 from outcry.cli.exits.holdings import REPEAT, ExitRequest, Holdings, Row
 from outcry.cli.exits.vault import UNSENT
-from outcry.cli.extensions import exit_kit_ledgers, exit_ledgers
 from outcry.cli.options import chain_endpoints
 from outcry.cli.output import progress, say
 from outcry.features.states.cli.holder_options import following
@@ -135,7 +134,6 @@ class StateHoldings(Holdings):
         return f"outcry state exit --contract {_contract(self._kept)} --state {self._kept.number}"
 
 
-@exit_ledgers.add
 def find_states(request: ExitRequest) -> Iterator[Holdings]:
     """The wallet's money in each state on the vault's chain that it has kept, or the kit names.
 
@@ -165,7 +163,6 @@ def find_states(request: ExitRequest) -> Iterator[Holdings]:
                 yield StateHoldings(request, kept, owner)
 
 
-@exit_kit_ledgers.add
 def keep_states(exits: Exits, wallet: Path, kit: Path) -> None:
     """Put the address, any exit key and a snapshot of each of the wallet's states into the `kit`.
 

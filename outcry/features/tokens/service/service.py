@@ -43,6 +43,3 @@ class TokensService(Service):
             except RemoteFault as fault:
                 log.warning("token_work_failed", code=fault.code, reason=fault.sentence)
                 await trio.sleep(FAILURE_PAUSE_S)
-
-
-SERVICES = [TokensService]

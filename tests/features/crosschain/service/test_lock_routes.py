@@ -10,7 +10,8 @@ from outcry.client.faults import NodeMisbehaved, RefusedByNode
 from outcry.client.transport.http import Nodes
 from outcry.devnet.creation import STAKE_MIN_UNITS, STAKE_TOKEN
 from outcry.features.crosschain.rules.locks import CLOSED_KEPT_MS
-from outcry.features.crosschain.service import RECORDERS, ROUTES
+from outcry.features.crosschain.service.history import LockRecorder
+from outcry.features.crosschain.service.routes import ROUTES
 from outcry.features.crosschain.service.tables import LockRow
 from outcry.features.crosschain.types import queries
 from outcry.features.pricing.types.queries import INCOME
@@ -124,7 +125,7 @@ async def test_pages_and_the_index_of_a_joining_node_have_each_lock(node, solver
         last = await solver.client.query(query, **asked, **{cursor: first.next})
         assert [bytes.fromhex(one.id[2:]) for one in first.locks + last.locks] == wanted
         assert last.next is None
-    record = RECORDERS[0].add_snapshot(ChainRecord(None), node._validator.node.exchange)
+    record = LockRecorder().add_snapshot(ChainRecord(None), node._validator.node.exchange)
     rows = record.rows_of(LockRow)
     assert {row.lock for row in rows if row.account == solver.address} == {*ids}
 

@@ -6,8 +6,10 @@ from functools import partial
 import pytest
 
 from outcry.exchange.types.actions import Side
-from outcry.features.proven.service import HOLDINGS, RECORDERS, tables
+from outcry.features.proven.service import tables
 from outcry.features.proven.service.history import order_view
+from outcry.features.proven.service.holdings import ProvenHoldings
+from outcry.features.proven.service.recorder import ProvenRecorder
 from outcry.features.proven.types.actions import CancelProven
 from outcry.features.states.types.slots import Target
 from outcry.node.risk.past import Reading
@@ -29,7 +31,7 @@ class RecordedWorld(ProvenWorld):
     def join(self):
         first = BlockRow(self.exchange.height, b"", b"", self.exchange.time_ms, b"")
         self.file.record_block(
-            RECORDERS[0].add_snapshot(ChainRecord(first), restored(self.exchange))
+            ProvenRecorder().add_snapshot(ChainRecord(first), restored(self.exchange))
         )
         self.recorder = Recorder(self.file, NETWORK)
 
@@ -141,11 +143,11 @@ def test_earlier_holdings_are_what_the_ledger_had_but_for_void_trades(world):
     world.trade()
     note()
     world.commit()
-    before = HOLDINGS[0].past(world.exchange, owner)
+    before = ProvenHoldings().past(world.exchange, owner)
     world.reach(world.ledger.backlog.cut[0].serial, "void")
     *earlier, traded = held.values()
     assert found(before) == [*earlier, traded]
-    assert found(HOLDINGS[0].past(world.exchange, owner)) == [*earlier, earlier[-1]]
+    assert found(ProvenHoldings().past(world.exchange, owner)) == [*earlier, earlier[-1]]
 
 
 def test_no_page_scans_or_sorts_a_table(tmp_path):

@@ -1,10 +1,10 @@
 """A request that succeeds in the furnished world, for every route that is read."""
 
-from outcry.features.crosschain import service as crosschain
-from outcry.features.feeds import service as feeds
+from outcry.features.crosschain.service import routes as crosschain
+from outcry.features.feeds.service import routes as feeds
 from outcry.features.marketdata.service import routes as marketdata
-from outcry.features.marketplace import service as shop
-from outcry.features.outcomes import service as outcomes
+from outcry.features.marketplace.service import routes as shop
+from outcry.features.outcomes.service import routes as outcomes
 from outcry.features.proven.service import routes as proven
 from outcry.features.staking.types.queries import STAKE, STAKES, STAKING
 from outcry.node.api.application import ROUTES

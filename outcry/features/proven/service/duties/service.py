@@ -190,6 +190,3 @@ class ProvenDuties(Service):
                 if self._node.role == "validator":
                     await operation.run()
                 await trio.sleep_forever()
-
-
-SERVICES = [ProvenDuties]

@@ -1,0 +1,35 @@
+"""The declaration of feeds."""
+
+from typing import TYPE_CHECKING
+
+from outcry.features.parts import Declaration
+from outcry.features.parts.cli import CliPart, Command, Heading
+from outcry.features.parts.client import ClientPart
+from outcry.features.parts.rules import RulesPart
+from outcry.features.parts.service import ServicePart
+from outcry.primitives.lazy_imports import import_on_demand
+
+if TYPE_CHECKING:
+    from outcry.features.feeds import client, rules
+    from outcry.features.feeds.cli import doctor, group, votes
+    from outcry.features.feeds.service import history, proofs, reporting, routes, settings, tables
+else:
+    import_on_demand(__name__)
+
+FEATURE = Declaration(
+    RulesPart(classes=lambda: [rules.Feeds]),
+    ServicePart(
+        settings=lambda: [("feeds", settings.FeedsSection)],
+        tables=lambda: tables.TABLES,
+        services=lambda: [proofs.FeedProofs, reporting.FeedReporter],
+        recorders=lambda: [history.FeedRecorder()],
+        routes=lambda: routes.ROUTES,
+    ),
+    ClientPart(viewer=lambda: client.FeedsViewer, trader=lambda: client.FeedsTrader),
+    CliPart(
+        commands=[Command("feed", Heading.REPORTS, lambda: group.app)],
+        vote_commands=lambda: [votes.app],
+        doctor_checks=lambda: [doctor.check_feeds],
+    ),
+    requires=["perpetuals"],
+)

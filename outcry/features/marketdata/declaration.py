@@ -1,0 +1,23 @@
+"""The declaration of public market data."""
+
+from typing import TYPE_CHECKING
+
+from outcry.features.parts import Declaration
+from outcry.features.parts.client import ClientPart
+from outcry.features.parts.service import ServicePart
+from outcry.primitives.lazy_imports import import_on_demand
+
+if TYPE_CHECKING:
+    from outcry.features.marketdata import client
+    from outcry.features.marketdata.service import fee_totals, routes, tables
+else:
+    import_on_demand(__name__)
+
+FEATURE = Declaration(
+    ServicePart(
+        tables=lambda: tables.TABLES,
+        recorders=lambda: [fee_totals.OpeningFeesRecorder()],
+        routes=lambda: routes.ROUTES,
+    ),
+    ClientPart(viewer=lambda: client.MarketdataViewer),
+)
