@@ -45,7 +45,9 @@ class StoredNetwork:
     def copy(self, file: str, node: str, to: Path) -> Path:
         """A copy of a database of `node`, with what was not written back into it yet."""
         for path in (self.node(node) / "data").glob(f"{file}*"):
-            if path.suffix != ".lock" and not path.name.endswith("-shm"):
+            if path.is_dir():
+                shutil.copytree(path, to / path.name)
+            elif path.suffix != ".lock" and not path.name.endswith("-shm"):
                 shutil.copy(path, to / path.name)
         return to / file
 
