@@ -10,6 +10,7 @@ from outcry.node.keys import create_keys
 from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.settlement import GuardPlan
+from outcry.settlement.deploying.preparation import GRACE_S
 
 
 def live_genesis(*fields, **named):
@@ -54,11 +55,11 @@ def of_first_release(genesis):
     return msgspec.structs.replace(genesis, exchange=exchange, version=1)
 
 
-def deploy_vault(deployer, exchange, validators, tokens, **times):
+def deploy_vault(deployer, exchange, validators, tokens, grace_s=GRACE_S, **times):
     """Deploy the vault that this genesis of an exchange names, for its founders."""
     guard = None
     if exchange.has_guard:
         terms = first_terms(exchange, validators)
-        guard = GuardPlan(terms.validators, dict(terms.allowances))
+        guard = GuardPlan(terms.validators, dict(terms.allowances), grace_s=grace_s)
     signers = [(item.anchor, item.power) for item in validators]
     return deployer.deploy(signers, tokens, version=exchange.vault_version, guard=guard, **times)

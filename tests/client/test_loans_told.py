@@ -66,7 +66,7 @@ async def test_a_bid_that_cannot_be_is_the_nodes_fault(told, wrong):
 
 async def test_all_bids_are_read_page_by_page(monkeypatch):
     monkeypatch.setattr(routes, "BIDS_PER_TOKEN_ITEMS_MAX", 2)
-    world = lent(version=6)
+    world = lent()
     for percent in (5, 1, 4, 2, 3):
         world.bidder(ETH_TOKEN, 100, percent)
 

@@ -6,9 +6,6 @@ import msgspec
 import pytest
 
 from outcry.cli.doctor.guard_checks import PERIOD_S_MAX, check_guard, check_protection
-from outcry.exchange import BlockInput
-from outcry.exchange.protocol import NEWEST
-from outcry.exchange.snapshots import sections_of
 from outcry.exchange.types.faults import InvalidGenesis
 from outcry.exchange.types.genesis import PoolTerms
 from outcry.node.execution.state import State
@@ -18,6 +15,7 @@ from outcry.node.keys import create_keys
 from outcry.primitives.amounts import parse_units
 from outcry.primitives.codec import Malformed
 from outcry.primitives.notes.development import development_keys
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.primitives.text import document
 from outcry.privacy.keys import KeysUnusable, ProvingKeys
 from outcry.settlement import Deployment, GuardPlan, TokenDeployment
@@ -83,20 +81,7 @@ def test_the_page_s_file_becomes_a_genesis(load):
 @pytest.mark.parametrize("chain_id", [1, 8_453, 31_337])
 def test_a_new_network_begins_with_the_newest_protocol_on_any_chain(load, chain_id):
     genesis = load().draft.genesis(msgspec.structs.replace(DEPLOYMENT, chain_id=chain_id), 1)
-    assert State.first(genesis).upgrades.version_in(1) == NEWEST
-
-
-@pytest.mark.parametrize("vault", [1, 2])
-def test_the_first_block_has_all_that_the_upgrades_would_have_brought(load, vault):
-    plan = load(('symbol = "ETH"', 'symbol = "USDC"'), ('quote = "ETH"', 'quote = "USDC"'))
-    genesis = plan.with_vault(vault).draft.genesis(DEPLOYMENT, 1)
-    new, upgraded = State.first(genesis).exchange, State.first(genesis).exchange
-    for height in range(1, NEWEST + 1):
-        new.apply(BlockInput(height, 0, (), version=genesis.version))
-        upgraded.apply(BlockInput(height, 0, (), version=height))
-        assert new.perpetuals is not None
-    pairs = zip(sections_of(new), sections_of(upgraded), strict=True)
-    assert [one.name for one, other in pairs if one != other] == ["time"]  # it has the state root
+    assert State.first(genesis).upgrades.version_in(1) == PROTOCOL_VERSION
 
 
 def with_pool(*lines):

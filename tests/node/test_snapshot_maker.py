@@ -21,6 +21,7 @@ from outcry.node.sync.snapshots.maker import write_in_child
 from outcry.node.sync.snapshots.service import RECORDS_PER_EPOCH, Snapshots, is_due
 from outcry.node.sync.snapshots.signing import Signatures, is_signed
 from outcry.primitives.ipfs.cid import cid_of
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.storage import SnapshotFolder
 from outcry.storage.file_buffer import DESCRIPTORS
 from outcry.storage.view import QUERY_READERS
@@ -133,12 +134,12 @@ time.sleep(60)
 
 
 def test_the_larger_the_state_the_more_epochs_go_by():
-    def epochs(records, attached=0, version=8, epoch_ms=60_000):
+    def epochs(records, attached=0, epoch_ms=60_000):
         pool = SimpleNamespace(attachments=lambda: {"log": range(attached)})
         held = SimpleNamespace(accounts=0, open_orders=records, waiting_orders=0)
         state = SimpleNamespace(exchange=SimpleNamespace(features=[pool], statistics=lambda: held))
         state.exchange.changed_epoch_ms = 0
-        state.upgrades = SimpleNamespace(version=version)
+        state.upgrades = SimpleNamespace(version=PROTOCOL_VERSION)
         return [epoch for epoch in range(1, 13) if is_due(state, epoch, epoch_ms)]
 
     assert epochs(0) == list(range(1, 13))
@@ -146,7 +147,6 @@ def test_the_larger_the_state_the_more_epochs_go_by():
     assert epochs(2 * RECORDS_PER_EPOCH) == [3, 6, 9, 12]
     assert epochs(5 * RECORDS_PER_EPOCH, epoch_ms=1_800_000) == [2, 4, 6, 8, 10, 12]
     assert epochs(5 * RECORDS_PER_EPOCH, epoch_ms=86_400_000) == list(range(1, 13))
-    assert epochs(5 * RECORDS_PER_EPOCH, epoch_ms=86_400_000, version=7) == [6, 12]
 
 
 async def test_further_signatures_in_an_epoch_displace_none_of_a_stored_snapshot(world):

@@ -29,10 +29,6 @@ FEES_PPM = [3_000, 100, 10_000]
 ROUTES = ((0, [0], 1), (1, [1], 2), (2, [2], 3), (0, [0, 1], 2), (0, [0, 1, 2], 3))
 
 
-class PoolWorld(World):
-    version = 7
-
-
 def provide(world, market, rng):
     """Let Alice rest orders and open positions in a market; what each position has become."""
     price, terms = PRICES[market], MARKETS[market]
@@ -76,7 +72,7 @@ def conversion(world, route, units, is_exact_output):
 
 def vectors():
     rng = random.Random(7)
-    world = PoolWorld(tokens=TOKENS, markets=MARKETS, pool_fees_ppm=FEES_PPM)
+    world = World(tokens=TOKENS, markets=MARKETS, pool_fees_ppm=FEES_PPM)
     for token in range(len(TOKENS)):
         world.chain.add(world.alice.address, token, 10**12)
     world.run(report=world.chain.entries)

@@ -55,18 +55,12 @@ class Settled(StakingWorld):
 
 
 class WithPools(Settled):
-    version = 7
-
     def make_exchange(self, **changes):
         return super().make_exchange(tokens=[Token("BASE", 6, 1), Token("QUOTE", 6, 1)], **changes)
 
 
 class WithShop(Settled, Shop):
     pass
-
-
-class WithLightBlocks(Settled):
-    version = 8
 
 
 def pay_everybody(world):
@@ -121,7 +115,7 @@ def test_the_vault_ends_empty_after_light_blocks_and_within_a_full_one(
     monkeypatch.setattr(light_rollups, "LEAVES_PER_BLOCK_MAX", 2)
     bench = make_bench(silence_s=SILENCE_S)
     bench.fund()
-    world, rng = WithLightBlocks(bench), Random(blocks)
+    world, rng = Settled(bench), Random(blocks)
     world.begin()
     for block in range(blocks):
         seller, buyer = rng.sample(world.outsiders, 2)

@@ -154,12 +154,6 @@ def test_a_wrong_mark_is_refused_with_the_options(request, mark):
         request.getfixturevalue("outcry_node")
 
 
-@pytest.mark.outcry(version=2)
-def test_it_begins_with_an_older_protocol(trader):
-    assert trader.status().protocol.version == 2
-    assert trader.perpetuals() == []
-
-
 def test_its_log_is_a_file_and_not_the_output_of_the_test(capsys):
     with local_node() as node:
         assert '"event": "api_listening"' in node.log.read_text()

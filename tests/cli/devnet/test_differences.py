@@ -118,12 +118,6 @@ def test_a_window_brings_short_times_for_the_guard(tmp_path):
     assert first_allowances(genesis.exchange)[creation.DOLLAR_TOKEN] == 10_000 * 10**6
 
 
-def test_an_older_protocol_gets_the_second_vault(tmp_path):
-    layout = Layout(tmp_path)
-    creation.create(layout, Plan(validators=1, traders=0, version=8), "")
-    assert load_genesis(layout.genesis).exchange.vault_version == 2
-
-
 def test_the_genesis_and_the_vault_differ_only_as_listed(outcry, tmp_path):
     layout = Layout(Path("devnet"))
     Wallet.from_hex(dev_key(0).hex()).save(Path("outcry-wallet.json"), "secret", light=True)

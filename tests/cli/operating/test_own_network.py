@@ -18,7 +18,6 @@ import typer
 from msgspec import structs
 
 from outcry.client import Wallet
-from outcry.exchange.protocol import NEWEST
 from outcry.node.genesis.document import load_genesis, save_genesis
 from outcry.node.genesis.network_file import load_network_file
 from outcry.settlement import Deployer, Order, dev_key
@@ -130,7 +129,7 @@ def test_what_an_earlier_release_has_begun_ends_with_its_vault(outcry, chain, va
     Path("genesis.json.unfinished").write_bytes(msgspec.json.encode(begun))
     assert lack in " ".join(outcry(*DEPLOY).err.split())
     genesis = load_genesis(Path("genesis.json"))
-    assert (genesis.exchange.vault_version, genesis.version) == (vault, NEWEST)
+    assert genesis.exchange.vault_version == vault
     assert outcry("settlement", "check", "genesis.json").code == 0
 
     promising = structs.replace(genesis.exchange, vault_version=vault + 1)

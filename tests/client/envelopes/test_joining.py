@@ -14,7 +14,6 @@ from outcry.client.background import shielded_beside
 from outcry.client.envelopes import joining
 from outcry.client.envelopes.joiner import WAIT_S_MAX, Joiner
 from outcry.client.envelopes.joining import JOIN_S, JOINABLE, Call, JoinQueue
-from outcry.exchange.admission import SINCE
 from outcry.primitives import codec
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.sealing import PLAIN_BYTES_MAX
@@ -41,8 +40,8 @@ def envelopes(*calls):
 
 
 def test_no_joinable_action_can_have_an_envelope_refused_that_another_would_not():
-    needs = {(kind.scope, kind.is_slow, kind.fits_seal, SINCE[kind]) for kind in JOINABLE}
-    assert needs == {(outcry.Scope.TRADE, False, True, 1)}
+    needs = {(kind.scope, kind.is_slow, kind.fits_seal) for kind in JOINABLE}
+    assert needs == {(outcry.Scope.TRADE, False, True)}
 
 
 @pytest.mark.parametrize(

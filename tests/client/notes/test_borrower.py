@@ -39,7 +39,7 @@ class ShieldedWallet(borrower.Borrower):
 
 
 async def test_a_purse_borrows_against_the_pledge_that_has_a_price():
-    world = lent(version=6)
+    world = lent()
     purse = ShieldedWallet(world.borrower(ETH=1, BTC=1))
     world.lose_price(BTC)
     with pytest.raises(NotCovered, match="no good price now; borrow at most 2080 USD"):

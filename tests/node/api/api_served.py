@@ -60,7 +60,7 @@ class Furnished:
         )
         await world.do(bob, sell(100, 2))
         self.rejected = await world.do(bob, buy(100, 10**9), withdraw(0, 500, bob.address))
-        await world.do(alice, withdraw(1, 700, bob.address))
+        await world.do(alice, withdraw(1, 70_000, bob.address))
         [self.said] = await world.node.say([alice.say(world.network, "hello")])
         request = bytes.fromhex(alice.keep(world.network, b"a file", "file.txt")[2:])
         self.kept = (await world.node.files.keep(request, once(b"a file"))).cid

@@ -143,8 +143,8 @@ async def test_every_code_has_a_sentence_and_a_next_step(world):
 async def test_the_vault_is_told_with_its_abi(world):
     told, known = await read(world, "/v1/vault"), await read(world, "/v1/settlement")
     assert (told["address"], told["chain_id"]) == (known["vault"], known["chain_id"])
-    assert told["abi"] == artifacts.load(artifacts.FIRST_VAULT).abi
-    assert told["guard_abi"] is None
+    assert told["abi"] == artifacts.load(artifacts.VAULTS[3]).abi
+    assert told["guard_abi"] == artifacts.load("Guard").abi
 
 
 def test_a_new_network_tells_the_abis_of_the_third_vault_and_its_guard(outcry_node):

@@ -143,7 +143,7 @@ def test_the_parts_of_each_rollup_block_hash_to_its_state_root(client):
 
 def test_withdrawals_come_with_a_proof_that_verifies(api, client):
     claims = read(client, f"/v1/accounts/{api.bob.hex}/withdrawals")["withdrawals"]
-    assert [claim["units"] for claim in claims] == [700, 500]
+    assert [claim["units"] for claim in claims] == [70_000, 500]
     for claim in claims:
         told = read(client, f"/v1/rollups/{claim['rollup']}")
         leaf = withdrawal_leaf(

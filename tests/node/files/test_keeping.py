@@ -279,7 +279,8 @@ async def test_nobody_waits_for_files_that_were_never_uploaded(world, monkeypatc
     monkeypatch.setattr(keeping, "MISS_S", 0)
     for number in range(200):
         hold(world, b"never %d" % number)
-    await world.wait_kept(world.put(b"uploaded"))
+    world.elsewhere |= cut(b"uploaded")[1]
+    await world.wait_kept(hold(world, b"uploaded"))
 
 
 async def test_a_lease_with_wrong_pieces_does_not_spoil_another_of_the_same_cid(world):

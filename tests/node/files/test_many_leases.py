@@ -42,7 +42,6 @@ def world(tmp_path):
     for number in range(LEASES):
         world.leases.hold(world.exchange.exchange.accounts.fees, FileToLease(file(number), 9, b""))
     world.leases.give_keys(bytes(32))
-    world.leases.context.version = 7
     world.participation.sets = [ValidatorSet(1, MEMBERS[:5])]
     world.participation.election = None
     yield world

@@ -93,7 +93,7 @@ async def test_a_validator_without_workers_liquidates_by_itself(world, tmp_path)
 
 @pytest.mark.long
 async def test_a_validator_liquidates_what_it_can_while_one_token_has_no_price(tmp_path):
-    world = lent(version=6)
+    world = lent()
     for bitcoin in {}, {"BTC": 0.0001}, {"BTC": 0.005}, {"BTC": 0.007}:
         world.borrower(2_000, ETH=1, **bitcoin)
     world.lose_price(BTC)

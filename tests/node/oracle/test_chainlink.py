@@ -142,7 +142,7 @@ def test_the_doctor_shows_each_price_and_each_trouble(chain, tmp_path, btc, monk
 async def test_a_validator_reports_a_feed_only_while_its_market_is_slow(chain, tmp_path, btc):
     genesis, config = genesis_on(chain.chain_id), config_of(tmp_path, [chain.url], btc)
     exchange = Exchange(genesis.exchange, genesis.network_id())
-    exchange.apply(BlockInput(1, GENESIS_MS, (), version=3))
+    exchange.apply(BlockInput(1, GENESIS_MS, ()))
     reporter = PriceReporter(config, genesis, exchange, bool, lambda: 1_000 * time_s(chain))
     began_ms = 1_000 * time_s(chain)
     async with trio.open_nursery() as nursery:

@@ -31,7 +31,7 @@ class Validator:
         config = configured(self.folder, f"source = {sources}\n{lines}")
         genesis = genesis_on(REAL, dollar)
         self.exchange = exchange = Exchange(genesis.exchange, genesis.network_id())
-        exchange.apply(BlockInput(1, GENESIS_MS, (), version=3))
+        exchange.apply(BlockInput(1, GENESIS_MS, ()))
         self.reporter = PriceReporter(config, genesis, exchange, lambda: False, lambda: self.now_ms)
         self.tickers = self.reporter._sources[:-1]
 

@@ -14,7 +14,6 @@ from outcry.features.perpetuals.service.oracle.reporting import PriceReporter
 from outcry.features.perpetuals.service.service import ORACLE_SHOWN, market_metrics
 from outcry.node.telemetry.metrics import from_statistics
 from outcry.primitives.prices import Price, decode_prices
-from outcry.primitives.protocol_versions import ADAPTIVE_VERSION
 from tests.exchange.world import World, buy, sell
 from tests.node.oracle.configured import DEVELOPMENT, GENESIS_MS, REAL, configured, genesis_on
 from tests.node.oracle.ticker_server import TickerServer
@@ -23,9 +22,9 @@ BTC, ETH, XOM = 1, 2, 3
 WAIT_S = 20
 
 
-def reporter_of(folder, lines="", chain_id=DEVELOPMENT, now_ms=lambda: GENESIS_MS):
+def reporter_of(folder, lines="", chain_id=DEVELOPMENT, now_ms=lambda: GENESIS_MS, dollar="USD"):
     """A reporter, and its exchange before the first block."""
-    genesis = genesis_on(chain_id)
+    genesis = genesis_on(chain_id, dollar)
     exchange = Exchange(genesis.exchange, genesis.network_id())
     config = configured(folder, lines)
     reporter = PriceReporter(config, genesis, exchange, lambda: False, now_ms, exchange.due_ms)
@@ -33,7 +32,7 @@ def reporter_of(folder, lines="", chain_id=DEVELOPMENT, now_ms=lambda: GENESIS_M
 
 
 def open_markets(exchange):
-    exchange.apply(BlockInput(1, GENESIS_MS, (), version=3))
+    exchange.apply(BlockInput(1, GENESIS_MS, ()))
 
 
 def asking(server, *names):
@@ -73,16 +72,16 @@ async def test_a_price_that_has_moved_far_ends_a_rest(tmp_path, later_ms, wishes
     reporter, exchange = reporter_of(
         tmp_path, walk, now_ms=lambda: GENESIS_MS + later_ms * bool(posted)
     )
-    exchange.apply(BlockInput(1, GENESIS_MS, (), version=ADAPTIVE_VERSION))
+    open_markets(exchange)
     with trio.move_on_after(0.9):
         await reporter.run(posted.append)
     assert posted.count(BlocksWanted()) == 1 + wishes, "the first price ends one, too"
 
 
-async def test_nobody_is_contacted_before_there_are_perpetual_markets(tmp_path, autojump_clock):
+async def test_nobody_is_contacted_on_a_network_without_perpetual_markets(tmp_path, autojump_clock):
     with TickerServer() as server:
         lines, posted = asking(server, "kraken", "coinbase", "bitstamp"), []
-        reporter, _ = reporter_of(tmp_path, lines, REAL)
+        reporter, _ = reporter_of(tmp_path, lines, REAL, dollar="EUR")
         autojump_clock.autojump_threshold = 0.02  # time for a request, if there were one
         with trio.move_on_after(5):
             await reporter.run(posted.append)
@@ -90,7 +89,7 @@ async def test_nobody_is_contacted_before_there_are_perpetual_markets(tmp_path, 
     assert {view.trouble for view in reporter.sources()} == {"there are no perpetual markets yet"}
 
 
-async def test_exchanges_are_asked_once_there_are_markets_and_a_broken_one_is_left_out(tmp_path):
+async def test_exchanges_are_asked_and_a_broken_one_is_left_out(tmp_path):
     with TickerServer() as server:
         server.failures["gemini"] = "html"
         lines = asking(server, "kraken", "coinbase", "cryptocom", "gemini")

@@ -17,7 +17,9 @@ from tests.node.api.api_world import make_genesis
 from tests.node.pool_world import open_pool_world, pool_genesis
 
 KEYS = [create_keys()]
-TOKENS = make_genesis(KEYS, staked=False).exchange.tokens
+GENESIS = make_genesis(KEYS, staked=False)
+TOKENS = GENESIS.exchange.tokens
+WITH_FIRST_VAULT = replace(GENESIS, exchange=replace(GENESIS.exchange, vault_version=1))
 
 
 @pytest.fixture
@@ -45,7 +47,7 @@ async def test_a_node_whose_network_may_have_notes_needs_the_kernel_before_it_wr
 
 @pytest.mark.usefixtures("no_compiler")
 def test_a_node_of_a_network_with_the_first_vault_needs_no_kernel():
-    Pool.check_machine(make_genesis(KEYS, staked=False).exchange)
+    Pool.check_machine(WITH_FIRST_VAULT.exchange)
 
 
 def test_fees_are_whole_tokens_by_symbol_in_any_case():
@@ -77,7 +79,7 @@ def states_by_doctor(directory, genesis, **pool):
 def test_the_doctor_finds_the_settings_that_would_stop_a_node(tmp_path):
     (tmp_path / "other").write_bytes(b"other keys")
     genesis = pool_genesis(KEYS)
-    assert states_by_doctor(tmp_path, make_genesis(KEYS, staked=False)) == []
+    assert states_by_doctor(tmp_path, WITH_FIRST_VAULT) == []
     assert states_by_doctor(tmp_path, genesis) == ["ok"]
     assert states_by_doctor(tmp_path, genesis, fees={"DOGE": 1}) == ["fail"]
     assert states_by_doctor(tmp_path, genesis, keys="other") == ["fail"]

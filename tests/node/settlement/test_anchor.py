@@ -49,7 +49,7 @@ def validators(evm, tmp_path, monkeypatch):
         silence_s=1_000, confirmations=0, endpoints=None, window_s=0, turn_ms=TURN_MS, version=3
     ):
         exchange = structs.replace(GENESIS.exchange, chain_id=CHAIN_ID, vault_version=version)
-        times = {"silence_s": silence_s, "window_s": window_s}
+        times = {"silence_s": silence_s, "window_s": window_s, "grace_s": 0}
         with settlement.Deployer(evm, settlement.dev_key(0)) as deployer:
             vault = deploy_vault(deployer, exchange, GENESIS.validators, PLANS, **times)
             deployer.send_gas([key.evm_key().address for key in KEYS], GAS_WEI)

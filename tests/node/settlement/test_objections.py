@@ -139,10 +139,8 @@ async def test_a_validator_signs_nothing_while_that_is_unsafe(houses, name, valu
     assert houses[0].sent == []
 
 
-@pytest.mark.parametrize("version", [7, 8])
-async def test_a_node_knows_from_which_version_objections_are_exempt(open_house, version):
+async def test_a_node_knows_that_objections_are_exempt(open_house):
     world, rollups = StakingWorld(), open_house().rollups
     await StakingService(SimpleNamespace(exchange=world.exchange, rollups=rollups)).prepare()
-    world.version = version
     world.begin()
-    assert rollups.is_objection_exempt() == (version == 8)
+    assert rollups.is_objection_exempt()

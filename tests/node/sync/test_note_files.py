@@ -26,7 +26,7 @@ from tests.node.pool_world import pool_genesis
 class Storage:
     """A node's state, its index and its snapshots."""
 
-    version, block_notes = 8, 150
+    block_notes = 150
 
     def __init__(self, genesis, index, folder):
         self.genesis, self.index, self.folder = genesis, index, folder
@@ -38,7 +38,7 @@ class Storage:
 
     def execute(self):
         height = self.exchange.height + 1
-        self.exchange.apply(BlockInput(height, height, (), version=self.version))
+        self.exchange.apply(BlockInput(height, height, ()))
         self.state = replace(self.state, batch=cid_of(self.exchange.root))
 
     def record(self):
@@ -77,10 +77,7 @@ def node(tmp_path, monkeypatch):
         yield made
 
 
-@pytest.mark.parametrize("version", [8, 4, 7])
-@pytest.mark.exhaustive
-async def test_a_crash_leads_back_to_the_newest_snapshot_that_the_index_has(node, version):
-    node.version = version
+async def test_a_crash_leads_back_to_the_newest_snapshot_that_the_index_has(node):
     await node.grow()
     first = node.content()
     node.execute()
@@ -96,9 +93,8 @@ async def test_a_crash_leads_back_to_the_newest_snapshot_that_the_index_has(node
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("version", [4, 8])
-async def test_ten_times_the_notes_add_no_read_and_only_page_tables(node, version):
-    node.version, node.block_notes = version, 1_200
+async def test_ten_times_the_notes_add_no_read_and_only_page_tables(node):
+    node.block_notes = 1_200
     libc, sizes, reads = file_buffer._libc(), [], []
     for blocks in (1, 9):
         for _ in range(blocks):

@@ -151,9 +151,8 @@ async def test_a_liar_cannot_send_a_node_back_to_an_older_snapshot(world):
 @pytest.mark.parametrize("role", ["validator", "gateway"])
 async def test_voters_cannot_force_a_snapshot_on_a_validator_that_guards_the_vault(world, role):
     node, genesis = stuck_node(world), world.node.genesis
-    guarded = replace(genesis, exchange=replace(genesis.exchange, vault_version=3))
     config = replace(node.config, node=replace(node.config.node, role=role))
-    may_skip = WatchdogService(config, guarded, KEYS[0]).may_skip_blocks
+    may_skip = WatchdogService(config, genesis, KEYS[0]).may_skip_blocks
     stuck = Resync(config, genesis, peers(world), lambda: STUCK_AT, list, may_skip)
     assert await stuck.attempt(STUCK_AT) == (role == "gateway")
 

@@ -15,7 +15,6 @@ import trio
 
 from outcry.client.synchronous import Trader
 from outcry.devnet.layout import Layout
-from outcry.exchange.protocol import NEWEST
 from outcry.node.config import load_config
 from outcry.node.execution.batch import decode_batch
 from outcry.node.faults import ConfigInvalid
@@ -37,18 +36,19 @@ from tests.waiting import wait_until
 pytestmark = [pytest.mark.long, pytest.mark.xdist_group("sources")]
 
 DAY_S = 86_400
+EPOCHS = 11
 FIRST = "000000000001.car"
 
 
 @pytest.fixture(scope="module")
 def chain(tmp_path_factory):
-    """A stopped network that began with the first protocol, and has a trade in each epoch."""
+    """A stopped network that has a trade in each epoch."""
     folder = tmp_path_factory.mktemp("chain")
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(files, "SEGMENT_BYTES", 20_000)
-        with local_node(folder, version=1) as node:
+        with local_node(folder) as node:
             wallets = node.wallet(USD=1_000), node.wallet(XOM=1_000)
-            for _ in range(NEWEST + 2):
+            for _ in range(EPOCHS):
                 for wallet, place in zip(wallets, (Trader.buy, Trader.sell), strict=True):
                     with Trader.connect(node.url, wallet, sealed=True) as trader:
                         trader.confirm(trader.authorize())
@@ -56,7 +56,6 @@ def chain(tmp_path_factory):
                 node.advance(DAY_S, step=DAY_S / 4)
     config, network = node.log.with_name("config.toml"), node.genesis.network_id()
     with IndexView.open(load_config(config).index_path, network) as view:
-        assert stored_version(view, network) == NEWEST
         rows = [view.block(height + 1) for height in range(view.newest().height)]
         blocks = {cid: view.blocks.get(cid) for row in rows for cid in (row.block, row.batch)}
     public = tmp_path_factory.mktemp("public")

@@ -95,10 +95,10 @@ def live(seed: int, epochs: int = EPOCHS) -> History:
     world = World(short_cast(), blocks=BLOCKS_MIN, seed=seed)
     first = world.members[0]
 
-    def listening(self: Participation, roster: Any, version: int) -> bytes:
+    def listening(self: Participation, roster: Any, *rest: Any) -> bytes:
         known = tuple(roster)
         rosters.setdefault(self.epoch, known)
-        return after(self, known, version)
+        return after(self, known, *rest)
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(Participation, "after", listening)

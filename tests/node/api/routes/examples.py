@@ -15,7 +15,7 @@ from tests.node.api.api_promise import FUND_PATHS, LIQUIDITY_PATHS, LOAN_PATHS
 from tests.node.api.api_world import MARKET
 
 ELSEWHERE = {*PATHS, "/v1/pool/entries", "/v1/pool/keys", *LOAN_PATHS, *LIQUIDITY_PATHS}
-"""They need a later version: `test_api_perpetuals`, `pool/test_routes`, `test_market_data` and
+"""They need worlds of their own: `test_api_perpetuals`, `pool/test_routes`, `test_market_data` and
 `tests.cli.notes.test_loans` ask them."""
 ELSEWHERE |= {route.path for route in shop.ROUTES} | {*SHOP_PATHS}  # `test_shop_routes` asks them
 ELSEWHERE |= {*FUND_PATHS}  # `tests.features.funds.service.test_monitor` asks them

@@ -34,9 +34,10 @@ async def test_an_account_hears_of_its_tier_and_of_what_it_gets(world):
     async with connected(world) as stream, trading(world) as trader:
         await done(trader, await trader.refer(world.bob.address))
         assert (await trader.account(world.alice.address)).fees.next_volume == 10**9
-        await world.do(world.bob, sell(100_000, 100))  # 1,000 USD
+        # BTC has no reference price yet, so only Bob's fee pays for volume: 1,000 of 2,500 USD.
+        await world.do(world.bob, sell(100_000, 250))
         await stream.subscribe("account", account=world.alice.hex)
-        await done(trader, await trader.buy(MARKET, "0.01", "100000"))
+        await done(trader, await trader.buy(MARKET, "0.025", "100000"))
         events = {item["type"]: item for item in (await stream.hear())["data"]["events"]}
         assert events["tier_changed"]["tier"] == 1
         fee = events["filled"]["fee"]

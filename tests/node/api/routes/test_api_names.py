@@ -64,7 +64,7 @@ async def test_many_names_are_asked_for_at_once(world):
 async def test_a_community_has_a_room_beside_those_of_the_markets(world):
     async with connected(world) as stream, trading(world) as trader:
         markets = await trader.rooms()
-        assert [room.owner for room in markets] == [None] * 3
+        assert [room.owner for room in markets] == [None] * 6  # three spot, three perpetual
         await stream.subscribe("account", account=world.alice.hex)
         opened = {"slow_s": 1.5, "keep_hours": 24, "moderators": [world.bob.address]}
         await done(trader, await trader.rooms.set_room("#lounge", "All are welcome", **opened))

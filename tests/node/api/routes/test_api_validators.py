@@ -1,7 +1,6 @@
 """Who validates, who comes and goes, and what each miss costs, as a node tells it."""
 
 import itertools
-from dataclasses import replace
 
 import pytest
 import trio
@@ -11,7 +10,7 @@ from hypothesis import strategies as st
 from outcry.consensus.participation import SCORE_ONE, Tally, quality, risen
 from outcry.exchange.types.faults import NoStaking
 from outcry.features.staking.service import scores
-from outcry.features.staking.types.actions import Join, Leave, TopUp, Unjail
+from outcry.features.staking.types.actions import Join, Leave, Unjail
 from outcry.node.api.faults import EpochNotKept, EpochTooLong, NoSuchValidator, NotInSet
 from outcry.node.config import ApiSection
 from outcry.node.execution.recording import set_mark
@@ -83,7 +82,7 @@ async def test_a_newcomer_is_a_candidate_then_entering_then_voting_and_may_leave
     told = world.node.validators
     found = await told.listing()
     assert status_of(found, "eve") == "candidate"
-    assert told.validator("eve").reason == "the next election decides"
+    assert told.validator("eve").reason == "attests until the ballots elect it"
     await epoch(world)
     await world.block()
     found = await told.listing()
@@ -126,26 +125,19 @@ async def test_an_operator_hears_of_its_validator_and_its_stake(tmp_path):
         assert stake["units"] == 2 * STAKE_MIN
 
 
-async def test_a_small_stake_is_a_candidate_that_hears_why(world):
+async def test_the_least_stake_wins_a_seat_that_is_free(world):
     await joined(world, create_keys(), stake=STAKE_MIN)
     await epoch(world)
     await world.block()
-    found = await world.node.validators.listing()
-    eve = world.node.validators.validator("eve")
-    assert eve.status == "candidate"
-    assert "below 0.85 of the median" in eve.reason
-    assert found.stake_wanted == 2 * STAKE_MIN * 85 // 100
-    await world.do(NEWCOMER, TopUp(STAKE_MIN))
-    await epoch(world)
-    await world.block()
     assert world.node.validators.validator("eve").status == "entering"
+    assert (await world.node.validators.listing()).stake_wanted == STAKE_MIN
 
 
-async def test_in_a_full_set_a_stake_has_to_be_larger_than_the_smallest(world):
-    await world.block()
-    known = world.node.participation
-    known.rules = replace(known.rules, members_max=len(known.in_force.members))
-    assert (await world.node.validators.listing()).stake_wanted == 2 * STAKE_MIN + 1
+async def test_in_a_full_registry_a_stake_has_to_be_larger_than_the_smallest(world):
+    await joined(world, create_keys(), stake=3 * STAKE_MIN)
+    registry = world.node.exchange.staking.registry
+    registry.capacity = len(registry)
+    assert (await world.node.validators.listing()).stake_wanted == 3 * STAKE_MIN + 1
 
 
 async def test_who_does_not_vote_is_jailed_and_may_ask_for_its_release(world):
@@ -294,11 +286,15 @@ async def test_the_running_epoch_is_judged_as_if_it_ended_now(world):
     assert told.quality < (await world.node.validators.score("v1")).quality
 
 
-async def test_rewards_are_shared_out_whole(world):
+async def test_rewards_follow_stake_and_quality_and_nobody_gains_from_misses(world):
     await epoch(world, silent=(2,))
     await world.block()
+    electorate = world.node.validators.electorate()
     found = [await world.node.validators.score(f"v{number}") for number in range(4)]
-    assert SCORE_ONE - 4 < sum(item.reward for item in found) <= SCORE_ONE
+    for number, told in enumerate(found):
+        share = electorate.full_share(operator(number).address)
+        assert told.reward == share * told.quality // SCORE_ONE <= SCORE_ONE // 4
+    assert [told.reward > SCORE_ONE // 5 for told in found] == [True, True, False, True]
 
 
 async def test_a_proved_contradiction_is_shown_with_its_verdict_and_costs_nothing_more(world):

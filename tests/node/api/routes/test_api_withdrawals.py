@@ -16,16 +16,24 @@ GIFT = 10**7  # no dust
 BATCHES = LOOKED_AT_ITEMS_MAX // 64 + 1
 
 
+async def cut_rollup(world):
+    """Dust causes no rollup block, so a bystander withdraws more."""
+    await world.do(world.bystander, withdraw(0, GIFT, world.bystander.address))
+
+
 @asynccontextmanager
 async def flooded(directory, units):
     """Alice withdraws one unit and gets a gift; then a stranger sends her many times `units`."""
     async with serving(directory) as world:
         world.alice, world.stranger = alice, stranger = Trader(1), Trader(2)
-        await world.fund(alice, stranger)
+        world.bystander = Trader(3)
+        await world.fund(alice, stranger, world.bystander)
         await world.do(alice, withdraw(0, 1, alice.address))
+        await cut_rollup(world)
         await world.do(stranger, withdraw(0, GIFT, alice.address))
         for _ in range(BATCHES):
             await world.do(stranger, *[withdraw(0, units, alice.address)] * 64)
+            await cut_rollup(world)
         async with httpx.AsyncClient(base_url=http(world), trust_env=False) as client:
 
             async def get(who=alice, **query):
@@ -87,7 +95,7 @@ async def test_withdrawals_of_many_rollup_blocks_are_all_shown_as_paid(tmp_path)
         alice = Trader(1)
         await world.fund(alice)
         for _ in range(40):
-            await world.do(alice, withdraw(0, 1, alice.address))
+            await world.do(alice, withdraw(0, GIFT, alice.address))
         found = await viewer.account_withdrawals(alice.address)
         world.node.vault.paid = {(claim.rollup, claim.index) for claim in found}
         later = await viewer.account_withdrawals(alice.address)
