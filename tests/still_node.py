@@ -18,11 +18,13 @@ from outcry.answers.history import Horizons, HorizonView
 from outcry.client import Status
 from outcry.client.views import EvmView
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.features.notes.types.responses import PoolView
 from outcry.primitives.text import document
 from tests.client.conftest import make_genesis
 
 Answers = Mapping[str, Any | Callable[[str], Any]]
 NO_MARKETS: dict[str, Any] = {"markets": []}
+CLOSED_POOL = PoolView(False, 7, 0, 0, 0, "0x" + 64 * "0", [], None, None)
 
 
 @dataclass
@@ -40,6 +42,7 @@ def still_node(answers: Answers, genesis: NetworkGenesis | None = None) -> Itera
         "/v1/genesis": document.render(known),
         "/v1/status": _status(known),
         "/v1/markets": NO_MARKETS,
+        "/v1/pool": CLOSED_POOL,
         "/v1/history": Horizons(7, *4 * [HorizonView(0, 0)], []),
         **answers,
     }

@@ -128,7 +128,8 @@ async def test_what_the_exchange_refuses_has_its_code(network: SingleNode, walle
             )
             done = await trader.wait_executed(sent.id)
             assert done.rejections == [(0, "E105")]
-            sealed = await trader.withdraw("USD", "1")  # nobody can read what it asks for yet
+            # Nobody can read what a sealed envelope asks for yet.
+            sealed = await trader.batch([trader.withdrawal("USD", "1")])
             with pytest.raises(RefusedByNode) as scopeless:
                 await trader.wait_executed(sealed.id)
             assert scopeless.value.code == "E109"

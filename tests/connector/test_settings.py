@@ -5,12 +5,14 @@ import sys
 
 import pytest
 import trio
+from msgspec import structs
 
-from outcry.client import Trader
+from outcry.client import Trader, Wallet
 from outcry.connector import bots
 from outcry.connector.api import now_ms
 from outcry.connector.bots.target import NoMarkets
 from outcry.connector.credentials import Credentials
+from tests.client import single_node
 from tests.connector.bot import events, limit
 from tests.waiting import until
 
@@ -84,8 +86,12 @@ async def test_a_new_run_of_a_bot_can_leave_out_what_the_last_one_missed(bot):
     assert event["i"] == missed["orderId"]
 
 
-@pytest.mark.outcry(version=2)
-async def test_a_network_without_perpetual_markets_has_no_settings_for_futures(outcry_node):
-    async with Trader.connect(outcry_node.url, outcry_node.wallet(USD=1)) as trader:
-        with pytest.raises(NoMarkets):
-            await bots.settings("ccxt", trader, URL, Credentials.create(), is_futures=True)
+async def test_a_network_without_a_dollar_has_no_settings_for_futures(tmp_path, monkeypatch):
+    dollar, coin = single_node.EXCHANGE.tokens
+    tokens = [structs.replace(dollar, symbol="EUR"), coin]
+    exchange = structs.replace(single_node.EXCHANGE, tokens=tokens)
+    monkeypatch.setattr(single_node, "EXCHANGE", exchange)
+    with single_node.local_network(tmp_path, realtime=False) as network:
+        async with Trader.connect(network.url, Wallet.create()) as trader:
+            with pytest.raises(NoMarkets):
+                await bots.settings("ccxt", trader, URL, Credentials.create(), is_futures=True)

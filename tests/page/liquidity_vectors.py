@@ -15,6 +15,7 @@ from outcry.features.amm.types.actions import AddLiquidity, Convert
 from outcry.primitives import codec
 from outcry.primitives.liquidity.arithmetic import POOL_TICKS_MAX, root_at, root_of, tick_at
 from tests.exchange.world import World, buy, codes, sell
+from tests.genesis import of_first_release
 from tests.page.vectors import founding, geneses, shown
 
 TICKS = (-POOL_TICKS_MAX, -32_769, -32_768, -129, -128, -33, -32, -1, 0, 1, 200, POOL_TICKS_MAX - 1)
@@ -80,8 +81,9 @@ def vectors():
     routes = [*ROUTES, *((target, markets[::-1], source) for source, markets, target in ROUTES)]
     pools, first = world.exchange.context.the(Amm).pools, geneses()[1]
     contracts = [first.contracts[0]] * len(TOKENS)
+    genesis = of_first_release(replace(first, exchange=world.exchange.genesis, contracts=contracts))
     return {
-        "network": founding(replace(first, exchange=world.exchange.genesis, contracts=contracts)),
+        "network": founding(genesis),
         "ticks": [
             {"tick": tick, "root": str(root_at(tick)), "wire": shown(codec.encode(tick))}
             for tick in TICKS

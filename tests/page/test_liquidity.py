@@ -261,11 +261,3 @@ def test_a_later_token_is_bought_withdrawn_and_deposited_as_the_vault_has_it(nod
     move("Deposit", "2")
     expect(dialog.get_by_role("alert")).to_contain_text("does not have this token")
     assert page.wallet.asked() == []
-
-
-def test_before_version_7_there_is_nothing_to_send(visit):
-    with local_node(version=6) as old:
-        for path in ("#/swap", "#/liquidity"):
-            page = visit(url=f"{old.url}/", path=path)
-            expect(page.get_by_role("main")).to_contain_text("need version 7 of the protocol")
-            expect(page.locator("main form")).to_have_count(0)

@@ -17,8 +17,17 @@ from outcry.settlement import Exits, publication
 from tests.exchange.staking.staking_world import FUNDS, StakingWorld
 from tests.exchange.world import BASE, NETWORK, QUOTE, buy, codes, sell
 from tests.features.marketplace.rules.world import STAGES, Shop
+from tests.settlement.guard.bench import GuardedBench
 
 SILENCE_S = 1_000
+
+
+@pytest.fixture
+def bench(evm):
+    """A funded vault that pays, and can be stopped, without delay."""
+    made = GuardedBench(evm.url, plan={"grace_s": 0}, window_s=0, silence_s=SILENCE_S)
+    made.fund()
+    return made
 
 
 class Settled(StakingWorld):
@@ -50,6 +59,7 @@ class Settled(StakingWorld):
             entries=rollup.entries,
             accumulator=rollup.accumulator,
             data_hash=data_hash(parts),
+            terms=rollup.terms,
         )
         self.bench.send("commit", *self.bench.arguments(statement, parts))
 
@@ -90,9 +100,7 @@ def held(bench, address):
 
 
 @pytest.mark.long
-def test_when_an_exchange_ends_everything_in_its_vault_is_paid_out(make_bench):
-    bench = make_bench(silence_s=SILENCE_S)
-    bench.fund()
+def test_when_an_exchange_ends_everything_in_its_vault_is_paid_out(bench):
     world = Settled(bench)
     maker, taker, saver = world.outsiders[:3]
     world.run(maker.authorize())
@@ -108,13 +116,9 @@ def test_when_an_exchange_ends_everything_in_its_vault_is_paid_out(make_bench):
 
 @pytest.mark.long
 @pytest.mark.parametrize("blocks", [6, 11, 17])
-def test_the_vault_ends_empty_after_light_blocks_and_within_a_full_one(
-    make_bench, monkeypatch, blocks
-):
+def test_the_vault_ends_empty_after_light_blocks_and_within_a_full_one(bench, monkeypatch, blocks):
     monkeypatch.setattr(light_rollups, "ALWAYS_FULL_ACCOUNTS_MAX", 1)
     monkeypatch.setattr(light_rollups, "LEAVES_PER_BLOCK_MAX", 2)
-    bench = make_bench(silence_s=SILENCE_S)
-    bench.fund()
     world, rng = Settled(bench), Random(blocks)
     world.begin()
     for block in range(blocks):
@@ -135,9 +139,7 @@ def test_the_vault_ends_empty_after_light_blocks_and_within_a_full_one(
 
 
 @pytest.mark.long
-def test_providers_and_sponsors_get_what_they_had_in_a_pool_and_the_vault_ends_empty(make_bench):
-    bench = make_bench(silence_s=SILENCE_S)
-    bench.fund()
+def test_providers_and_sponsors_get_what_they_had_in_a_pool_and_the_vault_ends_empty(bench):
     world = WithPools(bench)
     wide, narrow, sponsor, taker = world.outsiders
     world.run(sponsor.authorize())
@@ -162,9 +164,7 @@ def test_providers_and_sponsors_get_what_they_had_in_a_pool_and_the_vault_ends_e
 
 
 @pytest.mark.long
-def test_an_escrow_in_any_state_leaves_the_vault_with_buyer_or_seller_or_half_each(make_bench):
-    bench = make_bench(silence_s=SILENCE_S)
-    bench.fund()
+def test_an_escrow_in_any_state_leaves_the_vault_with_buyer_or_seller_or_half_each(bench):
     world = WithShop(bench)
     for place, stage in reversed(list(enumerate(STAGES))):
         world.do(world.seller, world.offer(1, shipping=[2 * 3**place]))  # no two sums are alike

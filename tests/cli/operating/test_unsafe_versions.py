@@ -9,27 +9,16 @@ from msgspec.structs import replace
 
 from outcry.cli.doctor.known_faults import check_first_version, check_stored_version, check_version
 from outcry.client import Trader, Wallet
-from outcry.exchange import BlockInput
 from outcry.exchange.protocol import NEWEST, VERSIONS
 from outcry.node.config import load_config
 from outcry.primitives import protocol_versions
 from outcry.primitives.protocol_versions import KNOWN_FAULTS, KnownFault, known_faults
 from outcry.testing import local_node
-from tests.exchange.negative_child import before_the_theft
-from tests.exchange.world import QUOTE
 from tests.genesis import make_genesis
 
 THEFT = KNOWN_FAULTS[0].effect
 NODES_TABLE = "outcry.node.telemetry.status.known_faults"
 DAY_S = 86_400
-
-
-@pytest.mark.parametrize("version", range(2, NEWEST + 1))
-def test_the_table_names_the_versions_in_which_a_seller_is_robbed(version):
-    world, envelope = before_the_theft(version)
-    before, exchange = sum(world.balance(world.bob, QUOTE)), world.exchange
-    exchange.apply(BlockInput(exchange.height + 1, exchange.time_ms, (envelope,), version=version))
-    assert (sum(world.balance(world.bob, QUOTE)) < before) == (THEFT in known_faults(version))
 
 
 def test_each_fault_ends_with_a_version_that_needs_no_notice():

@@ -4,6 +4,7 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
+from msgspec.structs import replace
 
 from outcry.features.perpetuals.types.responses import (
     MarginView,
@@ -69,6 +70,8 @@ def test_the_sources_prices_of_the_stablecoin_are_shown(outcry: Outcry) -> None:
 
 @pytest.mark.parametrize("line", ["market perpetuals", "oracle status", f"position list {OWNER}"])
 def test_a_network_without_perpetual_markets_says_so(outcry: Outcry, line: str) -> None:
-    with still_node({}) as node:
+    tokens = [replace(GENESIS.exchange.tokens[0], symbol="EUR"), *GENESIS.exchange.tokens[1:]]
+    without_dollar = replace(GENESIS, exchange=replace(GENESIS.exchange, tokens=tokens))
+    with still_node({}, without_dollar) as node:
         done = outcry(*line.split(), "--node", node.url)
     assert "this network has no perpetual markets" in done.out + done.err

@@ -13,12 +13,8 @@ from outcry.cli.chat.terminal.commands import Commands
 from outcry.cli.chat.terminal.trading_panel import TradingPanel
 from outcry.client.faults import InvalidEnvelopeId, NotMainAccount, OrderRejected
 from outcry.client.synchronous import Trader
-from outcry.exchange.protocol import NEWEST
 
 PERP = "BTC-PERP"
-BOTH_VERSIONS = pytest.mark.parametrize(
-    "version", [NEWEST, pytest.param(5, marks=[pytest.mark.outcry(version=5), pytest.mark.long])]
-)
 
 
 @pytest.fixture
@@ -56,9 +52,7 @@ def standing(trader):
     return margin.cash, margin.leverage[PERP], trader.balances()
 
 
-@BOTH_VERSIONS
-def test_a_refused_order_leaves_leverage_and_margin_as_they_were(run, trader, version):
-    assert trader.perpetuals.has_atomic_orders() == (version >= 6)
+def test_a_refused_order_leaves_leverage_and_margin_as_they_were(run, trader):
     before = standing(trader)
     run(f"order place {PERP} buy 0.01 --stop-loss 61000 --leverage 75", code=1)
     assert "at 75x" in run(f"order place {PERP} buy 0.9 --leverage 75", code=1)
@@ -73,11 +67,10 @@ def test_a_refused_order_leaves_leverage_and_margin_as_they_were(run, trader, ve
 
 
 @pytest.mark.long
-@BOTH_VERSIONS
-def test_an_isolated_order_gets_its_exits(run, trader, version):
+def test_an_isolated_order_gets_its_exits(run, trader):
     placed = run(f"order place {PERP} buy 0.01 --isolated 50 --stop-loss 59000")
     assert "when the mark falls to 59000" in placed
-    assert ("second envelope" in placed) == (version == 5)
+    assert "second envelope" not in placed
     assert len(trader.subaccount(16).waiting_orders()) == 1
 
 

@@ -3,7 +3,7 @@
 import pytest
 
 from outcry.client.synchronous import Trader
-from outcry.features.staking.types.errors import BallotSize, NoDelegation
+from outcry.features.staking.types.errors import BallotSize
 from outcry.node.keys import create_keys
 from outcry.testing import local_node
 from tests.client.ledger.test_owner_ledger import entries_of, held_amounts, sums
@@ -94,12 +94,3 @@ def test_a_delegation_through_the_vault_is_unbonded_by_withdrawing_everything(no
     (found,) = trader.validators.delegations(trader.address)
     assert (found.units, [one.units for one in found.unbonding]) == (0, [500 * XOM])
     assert "delegation" in [one.place for one in trader.plan_withdraw_all().waiting]
-
-
-@pytest.mark.parametrize("node", [{"version": 8}], indirect=True)
-def test_an_earlier_version_is_named_as_the_obstacle(run, trader):
-    lines = "stake list", "stake validators", "stake delegate 500 --to v0", "validator ballot v0"
-    for line in (*lines, "validator commission 5", "validator unbond 1"):
-        assert "version 9" in run(line, 1)
-    with pytest.raises(NoDelegation):
-        trader.validators.delegate("v0", 500)

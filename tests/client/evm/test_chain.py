@@ -22,7 +22,7 @@ from outcry.settlement import Chain as SettlementChain
 from outcry.settlement import Deployer, RollupStatement, TokenDeployment, artifacts, dev_key
 from outcry.settlement.compile import compile_contract
 from outcry.settlement.evm import local_chain
-from tests.client.conftest import NODE_SEED, PLANS
+from tests.client.conftest import NODE_SEED, PLANS, VALIDATOR
 from tests.client.nobody import NOBODY
 
 CONTRACTS = Path(__file__).parents[2] / "settlement" / "contracts"
@@ -176,7 +176,7 @@ async def commit(bank: Any, account: bytes, units: int) -> tuple[int, list[bytes
     """Commit a rollup block with two withdrawals; its number and leaves."""
     chain = SettlementChain([bank.url], bank.deployment, key=dev_key(1))
     last, key = await chain.last_rollup(), AnchorKey(NODE_SEED)
-    number, signers = last.number + 1, [(key.public, 1)]
+    number, signers = last.number + 1, [(key.public, VALIDATOR.power)]
     seen = await chain.entries_view(0, 1)
     leaves = [
         withdrawal_leaf(number, 0, account, 0, units),

@@ -1,6 +1,7 @@
 """A validator reports what its sources say, once there are perpetual markets."""
 
 import time
+from contextlib import aclosing
 from fractions import Fraction
 
 import pytest
@@ -61,8 +62,8 @@ async def test_a_report_is_made_twice_a_second(tmp_path, autojump_clock):
     (reporter, exchange), posted = reporter_of(tmp_path), []
     open_markets(exchange)
     with trio.move_on_after(1.9):
-        await reporter.run(lambda _: posted.append(autojump_clock.current_time()))
-    assert posted == [0, 0.5, 1, 1.5]
+        await reporter.run(lambda event: posted.append((event, autojump_clock.current_time())))
+    assert [time_s for event, time_s in posted if event != BlocksWanted()] == [0, 0.5, 1, 1.5]
 
 
 @pytest.mark.parametrize(("later_ms", "wishes"), [(1_000, 0), (4_096_000, 1)])
@@ -99,8 +100,10 @@ async def test_exchanges_are_asked_and_a_broken_one_is_left_out(tmp_path):
             async with trio.open_nursery() as nursery:
                 nursery.start_soon(reporter.run, send.send_nowait)
                 open_markets(exchange)
-                while len(prices := decode_prices((await posted.receive()).report)) < 2:
-                    pass
+                reports = (event.report async for event in posted if event != BlocksWanted())
+                async with aclosing(reports):
+                    while len(prices := decode_prices(await anext(reports))) < 2:
+                        pass
                 nursery.cancel_scope.cancel()
     assert prices == [Price(BTC, 600_001, 0, 3), Price(ETH, 300_007, 0, 3)]
     found = {

@@ -21,7 +21,6 @@ from outcry.node.faults import ConfigInvalid
 from outcry.node.sync import requests
 from outcry.node.sync.copies import open_copy
 from outcry.node.tables import feature_tables
-from outcry.node.upgrade.versions import stored_version
 from outcry.primitives.ipfs.cid import cid_of, to_text
 from outcry.storage import Index, IndexView
 from outcry.storage.archive import write_archive

@@ -177,9 +177,3 @@ def test_a_halted_market_says_why(visit):
         page = visit(url=node.url, path="/#/outcomes/1")
         expect(page.get_by_text("Halted", exact=True)).to_be_visible()
         expect(page.get_by_text("takes no orders, because operators are moving")).to_be_visible()
-
-
-def test_a_network_without_the_feature_says_so(visit):
-    with local_node(version=8) as older:
-        page = visit(url=older.url, path="/#/outcomes")
-        expect(page.get_by_text("This network has no outcome markets")).to_be_visible()

@@ -11,7 +11,6 @@ from outcry.exchange.envelope import Scope
 from outcry.features.credentials.types.requirements import ClaimRequirement
 from outcry.features.marketplace.client import drafts
 from outcry.features.marketplace.client.drafts import DraftShipping, DraftVariant
-from outcry.testing import local_node
 from tests.page.browser import PHONE
 from tests.page.shop.shopping import (
     ADDRESS,
@@ -267,9 +266,3 @@ def test_hostile_texts_file_names_and_pictures_stay_harmless(other, sign_in, mon
     fact(page, "Seller").get_by_role("link").click()
     expect(fact(card(page, "As a seller"), "Buyers")).to_have_text("1")
     check_harmless(page, "hostile-member")
-
-
-def test_a_network_before_version_7_says_that_it_has_no_shop(visit):
-    with local_node(version=6) as node:
-        page = visit(url=f"{node.url}/", path="#/shop")
-        expect(page.get_by_text("This network has no shop.")).to_be_visible()

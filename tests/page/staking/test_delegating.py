@@ -8,7 +8,6 @@ from outcry.client.synchronous import Trader
 from outcry.exchange.types.scopes import Scope
 from outcry.features.staking.types.delegation import SetCommission
 from outcry.node.keys import create_keys
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.testing import local_node
 from tests.page.staking.screens import check_both_screens
 from tests.page.trading import cell, open_view, press, rows
@@ -101,12 +100,3 @@ def test_withdrawing_everything_unbonds_the_delegations(cluster, sign_in):
     expect(page.get_by_role("dialog")).to_contain_text("Unbond your delegations")
     press(page, "Confirm and withdraw")
     expect(page.get_by_role("dialog")).to_contain_text("Delegation: unbonding")
-
-
-def test_an_older_network_says_what_it_lacks(visit):
-    with local_node(version=BALLOTS_VERSION - 1) as node:
-        page = visit(url=node.url, path="/#/staking")
-        expect(page.get_by_role("main")).to_contain_text("Delegation needs version 9")
-        open_view(page, "Earn", "Proposals")
-        expect(page.get_by_role("main")).to_contain_text("Proposals need version 9")
-        page.close()

@@ -13,7 +13,6 @@ from outcry.devnet.steering import steer
 from outcry.testing import local_node
 from tests.page.trading import Form, cell, fact, number, press, program, rows, show
 from tests.page.wallet import funded
-from tests.sizes import sized
 from tests.waiting import wait_until
 
 MARKET = "ETH-PERP"
@@ -21,15 +20,10 @@ SUBMISSIONS = re.compile(r"/v1/envelopes(\?|$)")
 USD = 10**6
 
 
-@pytest.fixture(scope="module", params=sized([6], [6, 5]))
-def version(request):
-    return request.param
-
-
 @pytest.fixture(scope="module")
-def cluster(version, tmp_path_factory):
+def cluster(tmp_path_factory):
     folder = tmp_path_factory.mktemp("network")
-    with local_node(folder, version=version, vault=True, realtime=True):
+    with local_node(folder, vault=True, realtime=True):
         yield Cluster(folder)
 
 
@@ -164,13 +158,10 @@ def test_a_refused_order_moves_no_money(maker, mark, page, owner):
     expect(rows(page, "Orders", "Isolated", "Cancelled")).to_have_count(1)
 
 
-def test_an_isolated_position_has_exits_that_change_both_or_not(cluster, version, mark, page):
+def test_an_isolated_position_has_exits_that_change_both_or_not(cluster, mark, page):
     form, position, dialog = Form(page), rows(page, "Positions"), page.get_by_role("dialog")
     form.choose("Isolated", "Market")
     press(form.element, "More")
-    if version == 5:
-        expect(form.element).to_contain_text("Set take-profit and stop-loss under Positions")
-        return
     form.place(size="1", take_profit=str(mark + 500), stop_loss=str(mark - 100))
     show(page, "Positions")
     expect(cell(position, "TP / SL")).to_have_text(re.compile(r"\d / \d"))
@@ -224,7 +215,7 @@ def test_a_unit_that_begins_with_a_shortcut_leaves_the_side(page):
     expect(form.send).to_contain_text(re.compile("Buy|Long"))
 
 
-def test_limits_follow_the_mark_and_name_a_halt(cluster, mark, page, version):
+def test_limits_follow_the_mark_and_name_a_halt(cluster, mark, page):
     """It is the last one, because it leaves the market halted."""
     form, position, dialog = Form(page), rows(page, "Positions"), page.get_by_role("dialog")
     form.fill(size="100 USD")
@@ -269,8 +260,4 @@ def test_limits_follow_the_mark_and_name_a_halt(cluster, mark, page, version):
     expect(dialog).not_to_contain_text("close positions")
     page.keyboard.press("Escape")
     page.set_viewport_size({"width": 375, "height": 667})
-    if version == 5:  # the warning about an unsafe protocol moves everything down
-        warning = page.locator(".fault-warning").bounding_box()
-        page.mouse.move(180, warning["y"] + warning["height"] + 20)
-        page.mouse.wheel(0, warning["height"])
     expect(page.get_by_role("tab", name="Chat")).to_be_in_viewport(ratio=1)

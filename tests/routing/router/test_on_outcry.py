@@ -184,15 +184,6 @@ async def test_a_wallet_without_an_account_gets_a_price_and_no_route(node, tmp_p
     assert SplitRouter([pool]).sell(*pool.tokens, ONE, 0, GAS_MAX) is None
 
 
-@pytest.mark.outcry(version=6)
-@pytest.mark.long
-async def test_an_older_network_is_skipped_with_the_reason(outcry_node, tmp_path):
-    async with Trader.connect(outcry_node.url, Wallet.create()) as trader:
-        program = Program(trader, tmp_path)
-        with pytest.raises(faults.NoLiquidity, match="version 7"):
-            await program.venue.pool(program.xom, program.usd)
-
-
 @pytest.mark.parametrize("rows", [2, 500])
 @pytest.mark.long
 async def test_the_volume_counts_trades_or_else_candles(start, node, monkeypatch, rows):

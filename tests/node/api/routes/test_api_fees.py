@@ -34,10 +34,11 @@ async def test_an_account_hears_of_its_tier_and_of_what_it_gets(world):
     async with connected(world) as stream, trading(world) as trader:
         await done(trader, await trader.refer(world.bob.address))
         assert (await trader.account(world.alice.address)).fees.next_volume == 10**9
-        # BTC has no reference price yet, so only Bob's fee pays for volume: 1,000 of 2,500 USD.
-        await world.do(world.bob, sell(100_000, 250))
+        # Of 2,000 USD, Bob's fee pays for 1,000 of volume. Alice's is in BTC, which has no
+        # reference price yet: at one tick, it pays for 5 cents.
+        await world.do(world.bob, sell(100_000, 200))
         await stream.subscribe("account", account=world.alice.hex)
-        await done(trader, await trader.buy(MARKET, "0.025", "100000"))
+        await done(trader, await trader.buy(MARKET, "0.02", "100000"))
         events = {item["type"]: item for item in (await stream.hear())["data"]["events"]}
         assert events["tier_changed"]["tier"] == 1
         fee = events["filled"]["fee"]
@@ -46,7 +47,7 @@ async def test_an_account_hears_of_its_tier_and_of_what_it_gets(world):
             "referred",
         )
         found = (await trader.account(world.alice.address)).fees
-        assert (found.tier, found.volume, found.next_volume) == (1, 10**9, None)
+        assert (found.tier, found.volume, found.next_volume) == (1, 10**9 + 50_000, None)
 
 
 async def test_the_rates_of_a_market_and_all_fees_so_far(world):
