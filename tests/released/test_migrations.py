@@ -11,7 +11,6 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from benchmarks.aged.single_file import copy_into_single_file
 from outcry.node.files.retention import prune_history
 from outcry.node.tables import feature_tables
 from outcry.storage import (
@@ -44,6 +43,7 @@ from outcry.storage.faults import (
 )
 from outcry.storage.history.database import SqliteHistory
 from outcry.storage.journal import entry_sum
+from tests.released.single_file import copy_into_single_file
 from tests.released.stored_network import FIRST_RELEASE, HERE, StoredNetwork
 from tests.storage.crashes import every_crash
 
