@@ -164,8 +164,25 @@ module jolteon {
     with_node(w, i, keep(w.nodes.get(i), id))
 
   pure def take(w: World, i: int, id: int): World = {
-    val x = insert(w, i, id)
+    val x = adopt(insert(w, i, id), i, w.blocks.get(id).qc)
     consider(commit_by(x, i, x.nodes.get(i).safety.qc), i, id)
+  }
+
+  pure def take_orphans(w: World, i: int): World = {
+    val heights = w.nodes.get(i).orphans.map(b => w.blocks.get(b).height)
+    val ids = range(1, w.blocks.keys().size())
+    range(1, heights.fold(0, (a, b) => max(a, b)) + 1).foldl(w, (x, h) =>
+      ids.foldl(x, (y, id) => {
+        val n = y.nodes.get(i)
+        val b = y.blocks.get(id)
+        val stale = b.height <= y.blocks.get(n.tip).height
+        if (b.height != h or not(n.orphans.contains(id))) y
+        else if (not(stale) and not(n.tree.contains(b.qc.block))) y
+        else {
+          val z = with_node(y, i, { ...n, orphans: n.orphans.exclude(Set(id)) })
+          if (stale or n.tree.contains(id)) z else take(z, i, id)
+        }
+      }))
   }
 
   // ---- proposals ---------------------------------------------------------------------------
@@ -187,6 +204,11 @@ module jolteon {
     if (voted) with_node(w, i, persist(n)) else consider(w, i, id)
   }
 
+  // A block came before its parent of the current round. Its certificate waits with it, or the
+  // parent would get no vote.
+  pure def has_overtaken(n: Node, b: Block): bool =
+    b.tc.round == 0 and b.qc.round == round_of(n) and not(n.tree.contains(b.qc.block))
+
   // Of past rounds only the block of the highest certificate is still of use.
   pure def on_proposal(w: World, i: int, id: int): World = {
     val b = w.blocks.get(id)
@@ -195,14 +217,14 @@ module jolteon {
     else if (before.tree.contains(id)) vote_again(w, i, id)
     else if (before.orphans.contains(id)) w
     else {
-      val x = adopt_tc(adopt(w, i, b.qc), i, b.tc)
+      val x = if (has_overtaken(before, b)) w else adopt_tc(adopt(w, i, b.qc), i, b.tc)
       val n = x.nodes.get(i)
       val is_certified = n.safety.qc.block == id
       val is_second = n.firsts.keys().contains(b.round) and n.firsts.get(b.round) != id
       if (not(is_certified) and (b.round < round_of(n) or is_second)) x
       else {
         val noted = if (is_certified) n else { ...n, firsts: n.firsts.put(b.round, id) }
-        if (n.tree.contains(b.qc.block)) take(with_node(x, i, noted), i, id)
+        if (n.tree.contains(b.qc.block)) take_orphans(take(with_node(x, i, noted), i, id), i)
         else with_node(x, i, { ...noted, orphans: n.orphans.union(Set(id)) })
       }
     }
@@ -291,23 +313,6 @@ module jolteon {
   }
 
   // ---- catching up and starting again ------------------------------------------------------
-
-  pure def take_orphans(w: World, i: int): World = {
-    val heights = w.nodes.get(i).orphans.map(b => w.blocks.get(b).height)
-    val ids = range(1, w.blocks.keys().size())
-    range(1, heights.fold(0, (a, b) => max(a, b)) + 1).foldl(w, (x, h) =>
-      ids.foldl(x, (y, id) => {
-        val n = y.nodes.get(i)
-        val b = y.blocks.get(id)
-        val stale = b.height <= y.blocks.get(n.tip).height
-        if (b.height != h or not(n.orphans.contains(id))) y
-        else if (not(stale) and not(n.tree.contains(b.qc.block))) y
-        else {
-          val z = with_node(y, i, { ...n, orphans: n.orphans.exclude(Set(id)) })
-          if (stale or n.tree.contains(id)) z else take(z, i, id)
-        }
-      }))
-  }
 
   pure def chain_to(w: World, id: int): List[int] =
     if (id == 0) List() else w.blocks.get(id).path.append(id)
