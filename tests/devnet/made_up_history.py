@@ -6,13 +6,12 @@ from outcry.devnet.lab.participation.cast import FULL
 from outcry.devnet.lab.participation.history import EpochRecord, History, Money, Seat, Sentence
 from outcry.devnet.lab.participation.profiles import Window
 
-NOTHING = Money(0, 0, (0, 0), (0, 0), (0, 0), 0, 0, (0, 0), 0)
-PROFILES = {
-    name: (name,)
-    for name in ("diligent", "rich", "poor", "too poor", "stopped", "released", "leaving")
-} | {"censoring": ("censoring",)}
+NOTHING = Money(0, 0, (0, 0), (0, 0), (0, 0), 0, 0, 0, (0, 0), (0, 0), 0)
+PROFILES = {name: (name,) for name in ("diligent", "rich", "stopped", "released", "leaving")} | {
+    "censoring": ("censoring",)
+}
 MADE_EPOCHS = 40
-MADE = replace(FULL, top_up=20, stopped=5, outage=Window(8, 12), leave=15)
+MADE = replace(FULL, stopped=5, outage=Window(8, 12), leave=15)
 
 
 def change(history, epoch, **changes):
@@ -26,7 +25,6 @@ def change(history, epoch, **changes):
 def seated_in(name, epoch):
     """Whether an operator of the made-up history is in the set of an epoch."""
     out = {
-        "too poor": range(4, 22),
         "stopped": range(10, MADE_EPOCHS + 1),
         "released": range(12, 15),
         "leaving": range(17, MADE_EPOCHS + 1),
@@ -39,7 +37,7 @@ def made_up(**changes):
     records = []
     for epoch in range(1, MADE_EPOCHS + 1):
         seats = {
-            name: Seat(place, 115 if name == "rich" else 100, 0)
+            name: Seat(place, 100, 0)
             for place, name in enumerate(PROFILES)
             if seated_in(name, epoch)
         }
@@ -65,7 +63,6 @@ def made_up(**changes):
                 offences=(),
                 rewards={},
                 money=NOTHING,
-                median=1,
             )
         )
     made = History(1, PROFILES, tuple(records), (), 0, 1, 1, 1, 0, 0, 0)

@@ -21,7 +21,11 @@ from outcry.devnet.lab.participation.fault_checks import (
 )
 from outcry.devnet.lab.participation.history import Seat
 from outcry.devnet.lab.participation.ledger_checks import check_agreement, check_money
-from outcry.devnet.lab.participation.membership_checks import check_newcomer, check_sybils
+from outcry.devnet.lab.participation.membership_checks import (
+    check_newcomer,
+    check_rich,
+    check_sybils,
+)
 from outcry.devnet.lab.participation.operators import Operator
 from outcry.devnet.lab.participation.power_checks import cap_for, check_caps, check_change
 from outcry.devnet.lab.participation.profiles import Habit, Joining, Stopping, Window
@@ -75,7 +79,8 @@ def test_the_chain_is_one_of_real_blocks_with_real_requests(history):
     statuses = history.epochs[-1].statuses
     assert statuses["newcomer"] == "member"
     assert statuses["shirking-1"] == statuses["shirking-2"] == "jailed"
-    assert all(statuses[name] == "not in the set" for name in history.profiles["sybils"])
+    sybils = history.profiles["sybils"]
+    assert len(history.epochs[-1].seats.keys() & sybils) == 2, "in the seats of the shirking"
 
 
 def test_the_same_seed_gives_the_same_report():
@@ -107,7 +112,7 @@ def test_the_report_has_a_row_for_each_profile(short):
     rows = {row.profile: row for row in short.report.rows}
     assert list(rows) == ["diligent", "equivocator", "shirking", "newcomer", "sybils"]
     assert rows["diligent"].yield_yearly > rows["shirking"].yield_yearly > 0
-    assert rows["sybils"].first == rows["sybils"].last == rows["sybils"].yield_yearly == 0
+    assert rows["sybils"].yield_yearly == 0
     assert rows["equivocator"].slashed == rows["equivocator"].jailed != []
     assert rows["shirking"].last == rows["shirking"].lowest == 0 < rows["shirking"].first
 
@@ -116,8 +121,9 @@ def test_the_report_is_json_with_every_epoch_and_operator(short):
     found = msgspec.json.decode(msgspec.json.encode(short.report))
     assert [item["epoch"] for item in found["epochs"]] == list(range(1, EPOCHS + 1))
     last = found["epochs"][-1]
-    assert sum(item["power"] for item in last["operators"].values()) == POWER_TOTAL
-    assert last["sybils"] == {"registered": 50, "power": 0}
+    everybody = *last["operators"].values(), last["sybils"]
+    assert sum(item["power"] for item in everybody) == POWER_TOTAL
+    assert last["sybils"]["registered"] == 50
     assert found["seed"] == 3
     assert set(found["versions"]) == {"outcry", "python"}
 
@@ -136,7 +142,7 @@ def test_in_the_full_cast_those_who_fail_take_turns():
         for epoch in range(1, 201)
     ]
     founders = len(cast.founders)
-    assert founders == 26
+    assert founders == 25
     assert len(cast.of("sybils")) == 50
     for epoch, count in enumerate(failing, 1):
         gone = sum(epoch >= start for start in (FULL.leave + 5, FULL.stopped + 5))
@@ -183,13 +189,12 @@ def test_the_flaky_and_the_lazy_miss_votes_and_the_late_all_of_them(crowded):
     assert missed["late"] == 1
 
 
-def test_the_late_are_jailed_and_the_too_poor_lose_their_vote(crowded):
+def test_the_late_are_jailed_and_stakes_decide_no_founders_seat(crowded):
     history = crowded.history()
     assert [(item.name, item.reason) for item in history.at(4).sentences] == [("late", "idle")]
-    assert "too-poor" in history.at(3).seats
-    assert "too-poor" not in history.at(4).seats
     assert "poor" in history.at(5).seats
     assert "late" not in history.at(5).seats
+    assert check_rich(history, FULL).passed
 
 
 def test_an_epoch_is_computed_again_from_its_blocks():
@@ -204,9 +209,9 @@ def test_an_epoch_is_computed_again_from_its_blocks():
 # ---- each check can fail: who has a vote ------------------------------------------------------
 
 
-def test_a_sybil_with_a_vote_is_noticed(history):
+def test_a_sybil_with_twice_the_power_of_its_stake_is_noticed(history):
     assert check_sybils(history, SHORT).passed
-    seated = change(history, 12, seats=powers(history.at(12), sybil_7=1))
+    seated = change(history, 12, seats=powers(history.at(12), sybil_7=POWER_TOTAL // 100))
     assert check_sybils(seated, SHORT).passed is False
 
 
@@ -316,7 +321,7 @@ def test_a_set_that_breaks_a_rule_is_noticed(history, spoil):
 
 
 def test_the_cap_is_that_of_the_protocol():
-    shares = {3: POWER_TOTAL, 4: 300_000, 5: 240_000, 6: 240_000, 7: 214_285, 32: 46_875}
+    shares = {3: POWER_TOTAL, 4: 300_000, 5: 240_000, 32: 240_000}
     assert {count: cap_for(count) for count in shares} == shares
 
 
@@ -334,7 +339,7 @@ def test_a_member_that_sees_something_else_is_noticed(history):
     assert check_agreement(replace(history, doubles=1), SHORT).passed is False
 
 
-@pytest.mark.parametrize("field", ["held", "reserve", "slashed", "emitted", "elapsed_ms"])
+@pytest.mark.parametrize("field", ["held", "reserve", "slashed", "due", "emitted", "elapsed_ms"])
 def test_a_unit_that_is_lost_is_noticed(history, field):
     assert check_money(history, SHORT).passed
     money = history.at(8).money
@@ -344,7 +349,7 @@ def test_a_unit_that_is_lost_is_noticed(history, field):
         assert check_money(change(history, 8, money=spoiled), SHORT).passed is False
 
 
-@pytest.mark.parametrize("field", ["pools", "collected", "shared", "fees"])
+@pytest.mark.parametrize("field", ["pools", "collected", "shared", "fees", "forfeited"])
 def test_a_unit_of_a_fee_that_is_lost_is_noticed(history, field):
     money = history.at(8).money
     spoiled = replace(money, **{field: (getattr(money, field)[0] + 2, getattr(money, field)[1])})

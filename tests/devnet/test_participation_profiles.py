@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from outcry.devnet.lab.participation.fault_checks import check_censorship, check_exits
 from outcry.devnet.lab.participation.history import Seat
-from outcry.devnet.lab.participation.membership_checks import check_rich, check_stake_floor
+from outcry.devnet.lab.participation.membership_checks import check_rich
 from tests.devnet.made_up_history import (
     MADE,
     MADE_EPOCHS,
@@ -13,15 +13,6 @@ from tests.devnet.made_up_history import (
     with_seat,
     without,
 )
-
-
-def test_a_poor_validator_without_its_vote_is_noticed():
-    assert_fails(check_stake_floor, e30={"seats": without("poor", 30)})
-
-
-def test_a_validator_that_is_too_poor_and_votes_is_noticed():
-    assert_fails(check_stake_floor, e12={"seats": with_seat("too poor", 12)})
-    assert_fails(check_stake_floor, e25={"seats": without("too poor", 25)})
 
 
 def test_a_validator_that_is_too_powerful_for_its_riches_is_noticed():
@@ -61,5 +52,5 @@ def test_censorship_that_works_is_noticed():
 
 def test_a_check_that_is_not_reached_is_neither_good_nor_bad():
     brief = replace(made_up(), epochs=made_up().epochs[:3])
-    checks = [check(brief, MADE) for check in (check_stake_floor, check_exits)]
+    checks = [check(brief, MADE) for check in (check_rich, check_exits)]
     assert [check.passed for check in checks] == [None, None]

@@ -16,7 +16,6 @@ from outcry.devnet.lab.participation.profiles import (
     Censoring,
     Equivocating,
     Flaky,
-    Growing,
     Habit,
     Joining,
     Late,
@@ -29,7 +28,7 @@ from outcry.devnet.lab.participation.profiles import (
 )
 
 STAKE_UNITS_MIN = 1_000 * XOM
-STAKE = 20_000 * XOM  # of most, and so the median
+STAKE = 20_000 * XOM  # of most
 RESERVE = 1_000 * XOM  # funds the emission; far more than so short a time emits
 TRADER_FUNDS = 10_000 * XOM  # units of each token
 
@@ -40,7 +39,7 @@ MakeHabit = Callable[[Operator], Habit]
 class Calendar:
     """The epochs in which the events of a simulation happen.
 
-    sybils, newcomer, leave, top_up, equivocation   when it happens
+    sybils, newcomer, leave, equivocation           when it happens
     stopped                                         when a process ends for good
     outage, late, shirking                          while it lasts
     silent                                          from when on the shirking do not even vote
@@ -57,7 +56,6 @@ class Calendar:
     pauses: Window
     shirking: Window
     silent: int
-    top_up: int
 
 
 FULL = Calendar(
@@ -71,7 +69,6 @@ FULL = Calendar(
     pauses=Window(108, 132),
     shirking=Window(110, 140),
     silent=122,
-    top_up=160,
 )
 SHORT = Calendar(
     sybils=3,
@@ -84,7 +81,6 @@ SHORT = Calendar(
     pauses=Window(0, ALWAYS_EPOCHS),
     shirking=Window(8, ALWAYS_EPOCHS),
     silent=14,
-    top_up=ALWAYS_EPOCHS,
 )
 
 
@@ -146,11 +142,10 @@ class _Casting:
         percent: int = 100,
         genesis: bool = True,
         name: str = "",
-        more: int = 0,
     ) -> None:
-        """One part with `percent` of the usual stake, and `more` units in its account."""
+        """One part with `percent` of the usual stake."""
         stake = STAKE * percent // 100
-        operator = self.operator(name or profile, stake, genesis=genesis, funds=stake + more)
+        operator = self.operator(name or profile, stake, genesis=genesis, funds=stake)
         self.parts.append(Part(profile, operator, make(operator)))
 
     def finished(self, calendar: Calendar) -> Cast:
@@ -172,11 +167,6 @@ def full_cast(sybils: int = 50) -> Cast:
     _add_colluding(casting)
     casting.add("rich", percent=1_000)
     casting.add("poor", percent=86)
-    missing = STAKE * 20 // 100
-    casting.add(
-        "too poor", lambda who: Growing(who, calendar.top_up, missing), percent=80,
-        name="too-poor", more=missing,
-    )  # fmt: skip
     forever = Window(calendar.stopped, ALWAYS_EPOCHS)
     casting.add("stopped", lambda who: Stopping(who, forever))
     casting.add("released", lambda who: Stopping(who, calendar.outage))

@@ -22,7 +22,6 @@ from outcry.devnet.lab.participation.ledger_checks import check_agreement, check
 from outcry.devnet.lab.participation.membership_checks import (
     check_newcomer,
     check_rich,
-    check_stake_floor,
     check_sybils,
 )
 from outcry.devnet.lab.participation.power_checks import check_caps, check_change
@@ -35,7 +34,6 @@ def check_all(history: History, calendar: Calendar) -> list[Check]:
 
 CHECKS: tuple[Callable[[History, Calendar], Check], ...] = (
     check_sybils,
-    check_stake_floor,
     check_rich,
     check_newcomer,
     check_equivocator,

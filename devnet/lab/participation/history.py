@@ -45,8 +45,10 @@ class Money:
     pools       fees that wait to be paid, by token
     collected   all fees ever, by token; `shared` is the part of them that went to the pool
     slashed     stakes taken by this block, into the reserve
-    emitted     paid out of the reserve by this block, as the exchange says
+    due         what all stake could have earned from the reserve, as the exchange says
+    emitted     the part of that which was earned, and paid by this block
     fees        paid out of the pool, likewise, by token
+    forfeited   fees that were not earned and went to the reserve, by token
     elapsed_ms  block time for which this was
     """
 
@@ -56,8 +58,10 @@ class Money:
     collected: tuple[int, ...]
     shared: tuple[int, ...]
     slashed: int
+    due: int
     emitted: int
     fees: tuple[int, ...]
+    forfeited: tuple[int, ...]
     elapsed_ms: int
 
 
@@ -74,7 +78,6 @@ class EpochRecord:
     failing    members of the set in force who do not vote in this epoch, or not always
     rewards    units paid with this block, by name: of the stake token from the reserve, then
                fees by token
-    median     of the stakes by which the next set was elected
     """
 
     epoch: int
@@ -91,7 +94,6 @@ class EpochRecord:
     offences: tuple[Offence, ...]
     rewards: Mapping[str, tuple[int, ...]]
     money: Money
-    median: int
 
     @property
     def total(self) -> int:

@@ -48,8 +48,8 @@ def check_agreement(history: History, _calendar: Calendar) -> Check:
 def check_money(history: History, _calendar: Calendar) -> Check:
     """Every unit of the stake token and of the fees is accounted for."""
     requirement = (
-        "the stake token's total is constant, emission is at most 2 % a year, and payments and "
-        "remainders add up to all emission and fees, to the unit"
+        "the stake token's total is constant, emission is at most 2 % a year, and payments, "
+        "forfeits and remainders add up to all emission and fees, to the unit"
     )
     wrong = sorted(set(_wrong_money(history)))
     if history.last_epoch < MONEY_EPOCHS_MIN and not wrong:
@@ -85,7 +85,7 @@ def check_money(history: History, _calendar: Calendar) -> Check:
 
 def _outside(money: Money) -> int:
     """Units of the stake token outside the reserve before it was paid from."""
-    return money.held - money.reserve - money.emitted
+    return money.held - money.reserve - money.emitted + money.forfeited[0]
 
 
 def _wrong_money(history: History) -> Iterator[str]:
@@ -94,17 +94,18 @@ def _wrong_money(history: History) -> Iterator[str]:
         before, now, epoch = old.money, new.money, new.epoch
         if now.held != history.deposited:
             yield f"epoch {epoch}: {now.held} units are held"
-        if old.epoch > 1 and now.reserve != before.reserve + now.slashed - now.emitted:
+        gained = now.slashed + now.forfeited[0] - now.emitted
+        if old.epoch > 1 and now.reserve != before.reserve + gained:
             yield f"epoch {epoch}: the reserve"
         due = _outside(now) * history.inflation_ppm * now.elapsed_ms // (YEAR_MS * PPM)
-        if not 0 <= due - now.emitted <= len(old.seats):
+        if not now.emitted <= now.due == due:
             yield f"epoch {epoch}: {now.emitted} emitted, {due} due"
         paid = [sum(item[place] for item in new.rewards.values()) for place in range(3)]
         if paid != [now.emitted, *now.fees]:
             yield f"epoch {epoch}: {paid} paid"
         for token, pool in enumerate(now.pools):
             income = now.shared[token] - before.shared[token]
-            if pool + now.fees[token] != before.pools[token] + income:
+            if pool + now.fees[token] + now.forfeited[token] != before.pools[token] + income:
                 yield f"epoch {epoch}: the pool of token {token}"
             if now.shared[token] != now.collected[token] * FEE_SHARE_PPM // PPM:
                 yield f"epoch {epoch}: the share of the fees in token {token}"

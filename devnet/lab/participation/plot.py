@@ -143,14 +143,13 @@ def panels_of(history: History, calendar: Calendar) -> list[Panel]:
         _panel(
             history,
             "Validators that leave the set, by choice or not",
-            ("too poor", "equivocator", "released", "stopped", "leaving", "sybils"),
+            ("equivocator", "released", "stopped", "leaving", "sybils"),
             [
                 Event(calendar.sybils, "50 sybils register"),
                 Event(calendar.equivocation, "equivocator signs twice"),
                 Event(calendar.outage.start, "one is down for 4"),
                 Event(calendar.stopped, "one stops for good"),
                 Event(calendar.leave, "one leaves"),
-                Event(calendar.top_up, "too poor tops up"),
             ],
             last,
         ),

@@ -81,12 +81,10 @@ def _filled(powers: Mapping[str, int], cap: int) -> dict[str, Fraction]:
 
 
 def cap_for(members: int) -> int:
-    """The most power of one member (docs/internals/participation.md): min(1.5 / n, 0.24), 0.30 for
-    four."""
+    """The most power of one member (docs/internals/elections.md): 24%, and 30% among four."""
     if members < 4:
         return POWER_TOTAL
-    share = Fraction(30, 100) if members == 4 else min(Fraction(3, 2 * members), Fraction(24, 100))
-    return int(share * POWER_TOTAL)
+    return POWER_TOTAL * (30 if members == 4 else 24) // 100
 
 
 def check_caps(history: History, _calendar: Calendar) -> Check:

@@ -17,7 +17,7 @@ from outcry.consensus.certificate import Vote, sign_vote
 from outcry.devnet.lab.participation.operators import Operator
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.registration import RegistrationView
-from outcry.features.staking.types.actions import Leave, TopUp, Unjail
+from outcry.features.staking.types.actions import Leave, Unjail
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import cid_of
 
@@ -297,18 +297,6 @@ class Leaving(Habit):
 
     def wishes(self, epoch: int, _seen: RegistrationView | None, _network: bytes) -> list[Action]:
         return [Leave()] if epoch == self._at else []
-
-
-class Growing(Habit):
-    """A validator that stakes `units` more when epoch `at` begins."""
-
-    def __init__(self, operator: Operator, at: int, units: int) -> None:
-        super().__init__(operator)
-        self._at = at
-        self._units = units
-
-    def wishes(self, epoch: int, _seen: RegistrationView | None, _network: bytes) -> list[Action]:
-        return [TopUp(self._units)] if epoch == self._at else []
 
 
 class Registered(Joining):

@@ -20,11 +20,13 @@ from outcry.consensus.participation import POWER_TOTAL, Candidate, Rules, Witnes
 from outcry.consensus.report import ReportLink
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.primitives.ipfs.cid import cid_of
-from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
+from outcry.primitives.validator_set import seed_under
 
 EPOCH_BLOCKS = 10_000
 RECOMPUTATION_SECONDS_MAX = 1.0
 REPETITIONS = 3  # the fastest counts: others share the machine
+SEATS = 32  # as a new network has
 VOTERS = 24  # signatures of a certificate
 LATE_VOTES = 6  # in each block, for its parent
 LINKS_EVERY_BLOCKS = 3  # each validator has a link in every third block
@@ -49,10 +51,10 @@ class Recomputation:
 def measure_recomputation(blocks: int = EPOCH_BLOCKS) -> Recomputation:
     """Make an epoch of `blocks` blocks up and compute it again."""
     members = [
-        Member(_operator(place), place, _key(place), POWER_TOTAL // LEGACY_VALIDATORS_MAX, 0, b"")
-        for place in range(LEGACY_VALIDATORS_MAX)
+        Member(_operator(place), place, _key(place), POWER_TOTAL // SEATS, 0, b"")
+        for place in range(SEATS)
     ]
-    in_force = ValidatorSet(1, members)
+    in_force = ValidatorSet(1, members, seed_under(PROTOCOL_VERSION))
     candidates = [
         Candidate(_operator(number), _key(number), _STAKE + number, False, False, b"")
         for number in range(REGISTRATIONS_ITEMS_MAX)
@@ -93,7 +95,7 @@ def _key(number: int) -> bytes:
 
 def _blocks(count: int) -> list[Block]:
     """The blocks of an epoch, and the first of the next one."""
-    places = range(LEGACY_VALIDATORS_MAX)
+    places = range(SEATS)
     links = [ReportLink(1, place, 1, bytes(32), [], 0, b"", _SIGNATURE) for place in places]
     cid = cid_of(b"")
     blocks: list[Block] = []
@@ -104,10 +106,8 @@ def _blocks(count: int) -> list[Block]:
         epoch = 1 if height <= count else 2
         skipped = not first and height % SKIPPED_EVERY_BLOCKS == 0
         round_ = parent_round + 1 + skipped
-        voters = sorted((height + place) % LEGACY_VALIDATORS_MAX for place in range(VOTERS))
-        late = sorted(
-            (height + VOTERS + place) % LEGACY_VALIDATORS_MAX for place in range(LATE_VOTES)
-        )
+        voters = sorted((height + place) % SEATS for place in range(VOTERS))
+        late = sorted((height + VOTERS + place) % SEATS for place in range(LATE_VOTES))
         signatures = [] if first else [VoteSignature(place, _SIGNATURE) for place in voters]
         reporting = [links[p] for p in places if (p + height) % LINKS_EVERY_BLOCKS == 0]
         blocks.append(
@@ -118,7 +118,7 @@ def _blocks(count: int) -> list[Block]:
                 round=round_,
                 height=height,
                 parent=cid,
-                author=round_ % LEGACY_VALIDATORS_MAX,
+                author=round_ % SEATS,
                 time_ms=0,
                 qc=QuorumCertificate(epoch, parent_round, cid, signatures),
                 tc=None,

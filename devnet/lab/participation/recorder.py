@@ -5,7 +5,9 @@ from collections.abc import Mapping, Sequence
 from outcry.devnet.lab.participation.cast import Cast
 from outcry.devnet.lab.participation.history import EpochRecord, Money, Offence, Seat, Sentence
 from outcry.exchange import BlockResult, Exchange, RegistrationView
+from outcry.features.staking.rules.payouts import Payouts
 from outcry.features.staking.rules.rewards import EMISSION
+from outcry.features.staking.types.delegation import FeesForfeited
 from outcry.features.staking.types.events import EpochClosed, Rewarded, Slashed
 from outcry.node.validators.participation import EpochReport, Participation
 
@@ -54,7 +56,6 @@ class Recorder:
             names[item.operator]: Seat(item.place, item.power, item.since)
             for item in in_force.members
         }
-        election = participation.election
         standings = participation.standings
         now_ms = self._exchange.time_ms
         elapsed_ms = (now_ms - self._since_ms) * elapsed
@@ -98,7 +99,6 @@ class Recorder:
             ),
             rewards=self._rewards(events),
             money=self._money(events, elapsed_ms),
-            median=0 if election is None else election.median,
         )
 
     def _statuses(
@@ -143,6 +143,8 @@ class Recorder:
             held += wallet.free + wallet.reserved + account.bonded + account.unbonding
         closed = next((item for item in events if isinstance(item, EpochClosed)), None)
         counted, fees = staking.statistics(), exchange.fees.statistics()
+        incomes = exchange.context.the(Payouts).period.incomes
+        forfeited = {one.token: one.units for one in events if isinstance(one, FeesForfeited)}
         return Money(
             held=held,
             reserve=counted.reserve,
@@ -150,7 +152,9 @@ class Recorder:
             collected=fees.collected,
             shared=fees.validators,
             slashed=sum(item.units for item in events if isinstance(item, Slashed)),
+            due=sum(one.units for one in incomes if one.source == EMISSION),
             emitted=0 if closed is None else closed.emitted,
             fees=(0,) * len(counted.pool) if closed is None else tuple(closed.fees),
+            forfeited=tuple(forfeited.get(number, 0) for number in range(len(counted.pool))),
             elapsed_ms=elapsed_ms,
         )

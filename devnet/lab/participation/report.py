@@ -162,7 +162,6 @@ def _epoch(history: History, record: EpochRecord) -> dict[str, object]:
         "epoch": record.epoch,
         "height": record.height,
         "time_ms": record.time_ms,
-        "median_stake": record.median,
         "operators": {
             name: {
                 "power": record.power(name),

@@ -44,8 +44,10 @@ from outcry.exchange.types.actions import Action, Lifetime, Place, SelfTrade, Si
 from outcry.exchange.types.block import ENTRIES_PER_OBSERVATION_ITEMS_MAX
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import (
+    DEVELOPMENT_CHAINS,
     FEE_SHARE_DEFAULT_PPM,
     INFLATION_DEFAULT_PPM,
+    NO_VAULT,
     ExchangeGenesis,
     Market,
     OperatorGenesis,
@@ -57,6 +59,7 @@ from outcry.primitives import codec
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.hashing import digest
 from outcry.primitives.ipfs.cid import cid_of
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 
 EPOCH_MS = 60_000  # as in a devnet; virtual, so it costs nothing
 log = structlog.get_logger(__name__)
@@ -139,6 +142,7 @@ class World:
         )
 
     def _genesis(self) -> NetworkGenesis:
+        """A network with a seat for each node, whose limits count in epochs instead of days."""
         founders = self._cast.founders
         share, rest = divmod(POWER_TOTAL, len(founders))
         powers = [share + (place < rest) for place in range(len(founders))]
@@ -151,15 +155,17 @@ class World:
             inflation_ppm=INFLATION_DEFAULT_PPM,
             fee_share_ppm=FEE_SHARE_DEFAULT_PPM,
             unbonding_epochs=UNBONDING_EPOCHS,
+            seats=sum(part.has_node for part in self._cast.parts),
         )
         exchange = ExchangeGenesis(
-            chain_id=1,
+            chain_id=min(DEVELOPMENT_CHAINS),
             tokens=[Token("XOM", 8), Token("USD", 6)],
             markets=[Market("XOM-USD", 0, 1, 10**6, 1, 1_000, 2_000)],
             fee_account=digest("outcry/simulated-fees/1", _NO_NETWORK)[:20],
             powers=powers,
             rollup_interval_ms=EPOCH_MS,
             staking=staking,
+            vault_version=NO_VAULT,
         )
         return NetworkGenesis(
             name="participation",
@@ -172,6 +178,7 @@ class World:
             vault_block=1,
             contracts=[TokenContract(b"\x02" * 20, 1), TokenContract(b"\x03" * 20, 1)],
             epoch_ms=EPOCH_MS,
+            version=PROTOCOL_VERSION,
         )
 
     def _judged(self) -> Judge:
