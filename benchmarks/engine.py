@@ -45,6 +45,7 @@ from outcry.exchange.money.inbox import deposited
 from outcry.exchange.types.actions import Action, Cancel, Lifetime, Place, SelfTrade, Side
 from outcry.exchange.types.events import Event, Filled
 from outcry.exchange.types.genesis import ExchangeGenesis, Token
+from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.primitives.hashing import digest
 
 MESSAGES = 60_000
@@ -113,8 +114,9 @@ class OurExchange:
     """Whole blocks of envelopes, each with one action, up to the state root."""
 
     def __init__(self) -> None:
+        tokens = [Token("BASE", 6), Token("QUOTE", 6)]
         genesis = ExchangeGenesis(
-            1, [Token("BASE", 6), Token("QUOTE", 6)], [MARKET], b"\xfe" * 20, [1], 1_000
+            1, tokens, [MARKET], b"\xfe" * 20, [1], 1_000, vault_version=GUARDED_VERSION
         )
         self.exchange = Exchange(genesis, _NETWORK)
         self._nonces = [0] * ACCOUNTS

@@ -13,7 +13,6 @@ from benchmarks.support.turns import compared, in_turns
 from outcry.exchange import BlockInput, Exchange
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
-from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.actions import Action
 from outcry.features.leases.types import FileToLease
 from outcry.features.marketplace.rules import Marketplace
@@ -66,7 +65,7 @@ class Stocked:
 
     def _end_block(self) -> None:
         exchange = self.exchange
-        exchange.apply(BlockInput(exchange.height + 1, exchange.time_ms + 1, (), version=NEWEST))
+        exchange.apply(BlockInput(exchange.height + 1, exchange.time_ms + 1, ()))
 
     def _buy(self) -> int:
         """Buy from the owner before the buyer; the number of the purchase and of its buyer."""

@@ -19,6 +19,7 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.actions import PRICE_TICKS_MAX, Lifetime, Place, SelfTrade, Side
 from outcry.exchange.types.genesis import ExchangeGenesis, Market, Token
 from outcry.features.amm.types.actions import AddLiquidity
+from outcry.primitives.evm.guard import GUARDED_VERSION
 
 FEW, MANY = 100, 10_000  # positions
 ROUNDS = 200  # of one measurement, each with a purchase and a sale
@@ -34,6 +35,7 @@ _GENESIS = ExchangeGenesis(
     b"\xfe" * 20,
     [1],
     10**12,
+    vault_version=GUARDED_VERSION,
 )
 
 
@@ -57,14 +59,14 @@ class Providers:
 
     def __init__(self, positions: int) -> None:
         self.exchange = Exchange(_GENESIS, b"n" * 32)
-        self.exchange.apply(BlockInput(1, 1, (), version=7))
+        self.exchange.apply(BlockInput(1, 1, ()))
         self._traders = self._account(2**60), self._account(2**60)
         price = order(Side.BUY, START_TICK, 1).price
         for number in range(1, positions + 1):
             reach, units = number * SPACING, 10**10
             action = AddLiquidity(0, -reach, reach, units, units, price, PRICE_TICKS_MAX)
             self.exchange.context.act(ActionContext(self._account(units), action, _SOURCE, 0))
-        self.exchange.apply(BlockInput(2, 2, (), version=7))
+        self.exchange.apply(BlockInput(2, 2, ()))
         self.exchange.rollups.cut()
 
     def _account(self, units: int) -> Account:

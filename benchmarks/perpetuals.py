@@ -18,11 +18,11 @@ from msgspec.structs import replace
 from benchmarks.rows import Row, report
 from outcry.consensus.participation.duties import PRICES_ROUND_MS, Facts, OracleDuty
 from outcry.exchange import BlockInput, Exchange, Reported
-from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.genesis import NO_VAULT, ExchangeGenesis, Market, Token
 from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
 from outcry.features.perpetuals.rules.terms import listed_terms
 from outcry.primitives import codec
+from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.primitives.prices import Price, PriceReport, decode_prices
 
 ACCOUNTS = 10_000
@@ -44,6 +44,7 @@ _GENESIS = ExchangeGenesis(
     [1],
     10**12,  # no rollup block is part of what is measured
     funding_ms=10**15,
+    vault_version=GUARDED_VERSION,
 )
 
 
@@ -78,7 +79,7 @@ class Holders:
         exchange = self.exchange
         time_ms = exchange.time_ms + 1_000
         said = Reported(0, time_ms, [Price(*price, 0, 3) for price in self.prices.items()])
-        exchange.apply(BlockInput(exchange.height + 1, time_ms, (), version=3, prices=(said,)))
+        exchange.apply(BlockInput(exchange.height + 1, time_ms, (), prices=(said,)))
 
     def move_prices(self) -> None:
         """Let all prices move a little."""
@@ -144,7 +145,7 @@ class Voters:
     def _execute(self) -> None:
         height, time_ms = self.exchange.height + 1, self.exchange.time_ms + 1_000
         prices = tuple(Reported(place, time_ms, one) for place, one in self._decoded())
-        self.exchange.apply(BlockInput(height, time_ms, (), version=NEWEST, prices=prices))
+        self.exchange.apply(BlockInput(height, time_ms, (), prices=prices))
 
     def _count(self) -> None:
         height, time_ms, prices = self.exchange.height, self.exchange.time_ms, self._decoded()

@@ -1,14 +1,11 @@
 """Restarts, disk writes and memory of a validator in an aged network, under sealed load.
 
-    python -m benchmarks.aged [--rate 1000] [--seconds 120] [--validators 1] [--peer PEER]
+    python -m benchmarks.aged [--rate 1000] [--seconds 120] [--validators 1]
 
-This tree and its peer each run on a copy of the same network.
+This tree runs with and without local snapshots, each time on a copy of the same network.
 """
 
 import argparse
-import os
-import shutil
-import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator, Sequence
@@ -16,10 +13,9 @@ from dataclasses import asdict, replace
 from pathlib import Path
 
 from benchmarks.aged.run import Result, run
-from benchmarks.aged.single_file import copy_into_single_file
 from benchmarks.rows import OUT_PATH, Row, show, write
 from benchmarks.support.logs import quiet_logs
-from benchmarks.support.releases import THIS, UnknownRevision, check_out
+from benchmarks.support.releases import THIS
 from outcry.devnet.aged.cache import install_aged
 from outcry.devnet.aged.size import AgedSize
 from outcry.devnet.cluster import Cluster
@@ -27,38 +23,17 @@ from outcry.devnet.faults import DevnetFault
 from outcry.devnet.load import LoadPlan
 from outcry.devnet.plan import DAY_S, Plan
 
-RELEASE = "1b100bd"
 NO_SNAPSHOTS = "no-local-snapshots"
 WITHOUT_SNAPSHOTS = sys.executable, "-P", str(Path(__file__).with_name("without_snapshots.py"))
 NETWORK = Plan(traders=0, epoch_ms=DAY_S * 1_000, rollup_interval_ms=60_000)
-_CREATE_INDEX = """
-import pathlib, sys
-from outcry.storage import Index
-
-Index.open(pathlib.Path(sys.argv[1]), bytes.fromhex(sys.argv[2])).close()
-"""
-_RECREATE_JOURNAL = """
-import apsw, pathlib, sys
-from outcry.storage import Journal
-
-path, empty = pathlib.Path(sys.argv[1]), apsw.Connection(sys.argv[1])
-owner = dict(empty.execute("SELECT name, value FROM owner"))
-empty.close()
-path.unlink()
-Journal.open(path, owner["key"], owner["network"]).close()
-"""
 
 
-def measure(validators: int, size: AgedSize, load: LoadPlan, peer: str) -> list[Row]:
-    """Run this tree and then the peer, on the newest protocol that both know."""
+def measure(validators: int, size: AgedSize, load: LoadPlan) -> list[Row]:
+    """Run this tree with its local snapshots, and then without."""
     plan = replace(NETWORK, validators=validators)
-    prefix: Sequence[str] = WITHOUT_SNAPSHOTS
-    if peer == RELEASE:
-        release = check_out(RELEASE)
-        release.build()
-        plan, prefix = replace(plan, version=release.version), release.prefix
     ours = _run_on_copy(THIS.name, THIS.prefix, plan, size, load)
-    return compare(ours, peer, _run_on_copy(peer, prefix, plan, size, load))
+    theirs = _run_on_copy(NO_SNAPSHOTS, WITHOUT_SNAPSHOTS, plan, size, load)
+    return compare(ours, NO_SNAPSHOTS, theirs)
 
 
 def compare(ours: Result, peer: str, theirs: Result) -> list[Row]:
@@ -94,25 +69,9 @@ def _run_on_copy(
     with tempfile.TemporaryDirectory(dir=OUT_PATH.parent) as root, Cluster(Path(root)) as cluster:
         install_aged(cluster.layout, plan, size, progress)
         nodes = [node.name for node in cluster.state.nodes]
-        for node in nodes if name == RELEASE else ():
-            _undo_migrations(
-                cluster.layout.node(node) / "data" / "index.db", cluster.state.network, prefix
-            )
         cluster.prepare(plan)
         cluster.rewire(replace(cluster.wiring, commands=dict.fromkeys(nodes, prefix)))
         return run(cluster, load, progress)
-
-
-def _undo_migrations(index: Path, network: str, prefix: Sequence[str]) -> None:
-    """Replace an index and the empty journal beside it by copies in the `RELEASE`'s layouts."""
-    journal = index.with_name("journal.db").resolve()
-    subprocess.run([*prefix, sys.executable, "-c", _RECREATE_JOURNAL, journal], check=True)
-    single = index.with_name("single.db").resolve()
-    subprocess.run([*prefix, sys.executable, "-c", _CREATE_INDEX, single, network], check=True)
-    copy_into_single_file(index, single)
-    for part in list(index.parent.glob(f"{index.name}*")):
-        (shutil.rmtree if part.is_dir() else os.unlink)(part)
-    single.rename(index)
 
 
 def main() -> None:
@@ -124,9 +83,6 @@ def main() -> None:
     parser.add_argument("--seconds", type=int, default=120, help="length of the load")
     parser.add_argument("--senders", type=int, default=200, help="accounts that send the load")
     parser.add_argument("--validators", type=int, default=1, help="all run on this machine")
-    parser.add_argument(
-        "--peer", choices=(RELEASE, NO_SNAPSHOTS), default=RELEASE, help="reference"
-    )
     sizes = asdict(AgedSize())
     for name, default in sizes.items():
         option = "--" + name.replace("_", "-")
@@ -138,8 +94,8 @@ def main() -> None:
     try:
         size = AgedSize(**{name: getattr(given, name) for name in sizes})
         load = LoadPlan(given.rate, given.seconds, min(given.senders, size.accounts), sealed=True)
-        rows = measure(given.validators, size, load, given.peer)
-    except (DevnetFault, UnknownRevision) as fault:
+        rows = measure(given.validators, size, load)
+    except DevnetFault as fault:
         sys.exit(str(fault))
     show(rows, title=f"A network of {size.accounts:,} accounts after {load.seconds} s of load")
     write(rows)

@@ -1,9 +1,9 @@
 """Rollup blocks of a large exchange: `python -m benchmarks.aged.rollups [ROWS.json]`.
 
 Each of 50,000 accounts has a position in every perpetual market. Prices move a little every second,
-and one account withdraws every minute. The reference is version 7 of the protocol, whose rollup
-blocks are all full. Gas is that of a real vault with sixteen signers, for the last rollup block of
-each kind. Times are processor times.
+and one account withdraws every minute. The reference is a full rollup block for each withdrawal.
+Gas is that of a real vault with sixteen signers, for the last rollup block of each kind. Times are
+processor times.
 """
 
 import gc
@@ -24,15 +24,13 @@ from benchmarks.support.logs import quiet_logs
 from outcry.exchange import Admitted, BlockInput, Observation, Reported
 from outcry.exchange.envelope import Envelope, Scope
 from outcry.exchange.money.accounts import TradingKey
-from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.actions import Withdraw
 from outcry.primitives.prices import Price
 from outcry.primitives.runtime.collector import collect_rarely
 from outcry.settlement import publication
 
 HOLDERS = 50_000
-REFERENCE_VERSION = 7
-FULL_BLOCKS = 3  # that are measured of each version
+FULL_BLOCKS = 3  # that are measured
 MINUTES_A_DAY, HOURS_A_DAY = 1_440, 24
 _KEY = b"k" * 32
 
@@ -57,12 +55,12 @@ class Withdrawing(Holders):
         self._account.keys[_KEY] = TradingKey()
         self._account.keys[_KEY].authorize(int(Scope.WITHDRAW), 2**50, 0)
 
-    def cuts(self, version: int) -> Iterator[Cut]:
+    def cuts(self) -> Iterator[Cut]:
         """Execute a block a second, and yield each rollup block."""
         rollups = self.exchange.rollups
         longest_s, valued = 0.0, rollups.valued_height
         while True:
-            block, began = self._next_block(version), process_time()
+            block, began = self._next_block(), process_time()
             rollup = self.exchange.apply(block).rollup
             if rollup is not None or rollups.draft is not None:
                 longest_s = max(longest_s, process_time() - began)
@@ -71,7 +69,7 @@ class Withdrawing(Holders):
                 yield Cut(parts, rollups.valued_height != valued, 1_000 * longest_s)
                 longest_s, valued = 0.0, rollups.valued_height
 
-    def _next_block(self, version: int) -> BlockInput:
+    def _next_block(self) -> BlockInput:
         exchange, address = self.exchange, self._account.address
         height, time_ms = exchange.height + 1, exchange.time_ms + 1_000
         envelope = Envelope(exchange.network, address, _KEY, height, height, b"", bytes(64))
@@ -80,36 +78,35 @@ class Withdrawing(Holders):
         self.move_prices()
         said = Reported(0, time_ms, [Price(*price, 0, 3) for price in self.prices.items()])
         seen = Observation(1, bytes(32), 0, bytes(32), [], exchange.rollups.number)
-        return BlockInput(height, time_ms, asked, ((0, seen),), version=version, prices=(said,))
+        return BlockInput(height, time_ms, asked, ((0, seen),), prices=(said,))
 
 
 def measure(holders: int = HOLDERS, full_blocks: int = FULL_BLOCKS) -> list[Row]:
-    """All rows. The first rollup block of each version is left out, as it begins the table."""
+    """All rows. The first rollup block is left out, as it begins the table."""
     quiet_logs()
     world = Withdrawing(holders)
     gc.freeze()  # as a node does with what lives long
-    before = list(islice(world.cuts(REFERENCE_VERSION), 1, 1 + full_blocks))
     full, light = list[Cut](), list[Cut]()
-    cuts = islice(world.cuts(NEWEST), 1, None)
+    cuts = islice(world.cuts(), 1, None)
     while len(full) < full_blocks:
         cut = next(cuts)
         (full if cut.is_full else light).append(cut)
     gc.unfreeze()
 
-    gas = [trio.run(gas_of, kind[-1].parts) / 10**9 for kind in (full, light, before)]
-    daily = HOURS_A_DAY * gas[0] + (MINUTES_A_DAY + HOURS_A_DAY) * gas[1]  # an epoch has both kinds
-    times = [[one.longest_ms for one in kind] for kind in (full, light, before)]
+    full_gas, light_gas = (trio.run(gas_of, kind[-1].parts) / 10**9 for kind in (full, light))
+    daily = HOURS_A_DAY * full_gas + (MINUTES_A_DAY + HOURS_A_DAY) * light_gas  # an epoch has both
+    all_full = MINUTES_A_DAY * full_gas
+    name = "gas of rollup blocks a day"
     return [
-        _row("gas of rollup blocks a day", [daily], MINUTES_A_DAY * gas[2], "billion"),
-        _row("longest block of a full rollup block", times[0], median(times[2]), "ms"),
-        _row("block with a light rollup block", times[1], median(times[2]), "ms"),
+        Row(name, daily, "only full ones", all_full, daily / all_full, "billion", [daily]),
+        _time_row("longest block of a full rollup block", full),
+        _time_row("block with a light rollup block", light),
     ]
 
 
-def _row(name: str, samples: list[float], reference: float, unit: str) -> Row:
-    value, peer = median(samples), f"version {REFERENCE_VERSION}"
-    ratio = round(value / reference, 4)
-    return Row(name, round(value, 2), peer, round(reference, 2), ratio, unit, samples)
+def _time_row(name: str, cuts: list[Cut]) -> Row:
+    times_ms = [one.longest_ms for one in cuts]
+    return Row(name, median(times_ms), "", None, None, "ms", times_ms)
 
 
 if __name__ == "__main__":

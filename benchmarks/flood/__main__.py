@@ -5,7 +5,7 @@ from pathlib import Path
 
 from benchmarks.flood.envelopes import HIDDEN, UNFILLABLE
 from benchmarks.flood.network import REPLAYS, Flood, measure
-from benchmarks.flood.plain import PlainOrders, overhead_rows, whole_order_row
+from benchmarks.flood.plain import PlainOrders, plain_rows
 from benchmarks.rows import report
 from benchmarks.support.logs import quiet_logs
 from outcry.devnet.cluster import Cluster
@@ -28,7 +28,7 @@ EPOCH_MS = 600_000
 
 def main() -> None:
     quiet_logs()
-    rows = [*overhead_rows(), whole_order_row()]
+    rows = plain_rows()
     evm_kind = "anvil" if find_anvil() else "embedded"  # which takes minutes for the deposits
     for name, flood in FLOODS.items():
         with tempfile.TemporaryDirectory() as folder, Cluster(Path(folder, "state")) as cluster:

@@ -23,7 +23,7 @@ def measure(repetitions: int = REPETITIONS) -> list[Row]:
     def block_ms(*transactions: Admitted) -> float:
         at = exchange.height + 1, exchange.time_ms + BATCH_DELAY_MS
         started = process_time()
-        exchange.apply(BlockInput(*at, transactions, version=world.version))
+        exchange.apply(BlockInput(*at, transactions))
         return 1e3 * (process_time() - started)
 
     def batch() -> float:

@@ -1,10 +1,9 @@
-"""The agreement's latency with faulty leaders and at a distance, under protocols 7 and 8.
+"""The agreement's latency with faulty leaders and at a distance.
 
     python -m benchmarks.network.latency --voters 7 --seconds 15
     python -m benchmarks.network.latency --voters 52 --seconds 2 --case region
 
-Real replicas run on virtual time, so the figures are the same on every machine. More than 32
-voters, and unequal ones, run under protocol 9.
+Real replicas run on virtual time, so the figures are the same on every machine.
 """
 
 import argparse
@@ -16,10 +15,8 @@ from typing import NamedTuple
 
 from outcry.devnet.lab.simulation.latency import TimedOrder, TimedWorld, distances
 from outcry.devnet.report import percentile
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
-from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX, VALIDATORS_ITEMS_MAX
+from outcry.primitives.validator_set import VALIDATORS_ITEMS_MAX
 
-VERSIONS = (7, 8)
 VOTERS_MIN = 4  # fewer cannot do without one
 WARM_BLOCKS = 20
 FAULTY = 1  # its place
@@ -46,11 +43,11 @@ CASES = {
 }
 
 
-def measure(case: Case, version: int, voters: int, seconds: int) -> list[TimedOrder]:
+def measure(case: Case, voters: int, seconds: int) -> list[TimedOrder]:
     """The orders of so many seconds after the disturbance."""
     large = LARGE_VOTERS if case.is_unequal else 0
     powers = tuple(LARGE_POWER if place < large else 1 for place in range(voters))
-    world = TimedWorld(distances(case.spread, voters), version, powers=powers)
+    world = TimedWorld(distances(case.spread, voters), powers=powers)
     while len(world.node(0).history().blocks) < WARM_BLOCKS:
         world.trade(round(1_000 / case.rate), case.rate)
     case.disturb(world)
@@ -64,7 +61,7 @@ def _summary(waits_ms: list[float]) -> str:
 
 
 def main(arguments: list[str] | None = None) -> None:
-    """Print a line for each case and protocol."""
+    """Print a line for each case."""
     parser = argparse.ArgumentParser(
         prog="python -m benchmarks.network.latency",
         description=__doc__,
@@ -77,12 +74,10 @@ def main(arguments: list[str] | None = None) -> None:
     if not VOTERS_MIN <= options.voters <= VALIDATORS_ITEMS_MAX or options.seconds <= 1:
         parser.error(f"choose {VOTERS_MIN} to {VALIDATORS_ITEMS_MAX} voters, and 2 seconds or more")
     for name in options.case or CASES:
-        needs_ballots = options.voters > LEGACY_VALIDATORS_MAX or CASES[name].is_unequal
-        for version in (BALLOTS_VERSION,) if needs_ballots else VERSIONS:
-            orders = measure(CASES[name], version, options.voters, options.seconds)
-            final = _summary([order.final_ms for order in orders])
-            signed = _summary([order.signed_ms - order.final_ms for order in orders])
-            print(f"{name:12} protocol {version}  final: {final}  then signed: {signed}")
+        orders = measure(CASES[name], options.voters, options.seconds)
+        final = _summary([order.final_ms for order in orders])
+        signed = _summary([order.signed_ms - order.final_ms for order in orders])
+        print(f"{name:12} final: {final}  then signed: {signed}")
 
 
 if __name__ == "__main__":

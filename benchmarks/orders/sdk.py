@@ -36,7 +36,7 @@ def measure(
     """A row for each workload. The SDKs of both releases take turns at one node of this tree."""
     releases = [THIS, against] if against else [THIS]
     traders = max(workload.traders for workload in workloads.values())
-    with local_node(version=releases[-1].version) as node, ExitStack() as stack:
+    with local_node() as node, ExitStack() as stack:
         programs = [stack.enter_context(_program(one, node, traders)) for one in releases]
         for name, workload in workloads.items():
             ours, *theirs = in_turns([partial(run, workload) for run in programs], repetitions)

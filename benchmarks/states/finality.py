@@ -6,7 +6,7 @@ without signatures. The chain, the provers and the validators' polls are simulat
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from math import ceil, inf
 from time import process_time
 from typing import NamedTuple
@@ -106,8 +106,8 @@ def _mined_s(sent_s: float) -> float:
 class BusyMarket(ProvenWorld):
     """An exchange whose accounts trade in turn."""
 
-    def __init__(self, version: int, sizes: Sizes) -> None:
-        self.version, self._sizes = version, sizes
+    def __init__(self, sizes: Sizes) -> None:
+        self._sizes = sizes
         super().__init__()
         slots = {"block_slots": sizes.block_slots, "backlog_slots": sizes.backlog_slots}
         self.vote(structs.replace(TERMS, **slots))
@@ -120,7 +120,7 @@ class BusyMarket(ProvenWorld):
 
     def carry_out(self, block: BlockInput) -> BlockResult:
         """Execute a block without the tests' audits."""
-        return self.exchange.apply(replace(block, version=self.version))
+        return self.exchange.apply(block)
 
     def trades_per_s(self, offer: float) -> float:
         """How many of an even flow of trades the exchange accepts. Refused ones are lost."""
@@ -175,13 +175,12 @@ def _processor_ms(work: Callable[[], object]) -> float:
 
 
 def measure(sizes: Sizes) -> list[Row]:
-    """The accepted trades under both versions, and the costs of the largest backlog."""
+    """The accepted trades, and the costs of the largest backlog."""
     rows = []
     for offer in sizes.offers:
-        old = BusyMarket(7, sizes).trades_per_s(offer)
-        new = (market := BusyMarket(8, sizes)).trades_per_s(offer)
+        market = BusyMarket(sizes)
         name = f"accepted of {offer:g} trades a second"
-        rows.append(Row(name, new, "version 7", old, new / old, "trades/s", [new]))
+        rows.append(_row(name, market.trades_per_s(offer), "trades/s"))
     market.fill_backlog()
     backlog = market.ledger.backlog
     return [

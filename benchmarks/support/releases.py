@@ -4,6 +4,7 @@ release = check_out("f3b2682")
 cluster.rewire(Wiring(commands={"v0": release.prefix}))
 """
 
+import re
 import subprocess
 import sys
 import tempfile
@@ -32,7 +33,11 @@ class Release:
 
     @property
     def version(self) -> int:
-        """Its newest version of the protocol."""
+        """The protocol of its new networks. Up to 0.4.0, a release only has a file for each."""
+        module = self.tree / "outcry/primitives/protocol_versions.py"
+        source = module.read_text() if module.exists() else ""
+        if named := re.search(r"^PROTOCOL_VERSION\b.*?= (\d+)", source, re.MULTILINE):
+            return int(named[1])
         return len(list(self.tree.glob("outcry/exchange/protocol/version_*.py")))
 
     def build(self) -> None:

@@ -10,6 +10,7 @@ from outcry.features.leases.types import Lease
 from outcry.features.marketplace.rules.feature import Marketplace
 from outcry.features.marketplace.types.actions import SetListing, Variant
 from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.evm.guard import GUARDED_VERSION
 from tests.all_features.scenario import scenario_of
 from tests.exchange.world import buy, sell
 from tests.features.marketplace.rules.world import file, order, terms
@@ -25,7 +26,7 @@ def populated(share: float, *, has_pool: bool) -> LargeWorld:
     These are stop orders, listings, purchases and leases. Histories run on copies of it.
     """
     genesis = asdict(scenario_of(GENESIS_SEED).genesis) | ({} if has_pool else {"pool": None})
-    world = LargeWorld(share, opened=False, **genesis | {"vault_version": 2})
+    world = LargeWorld(share, opened=False, **genesis | {"vault_version": GUARDED_VERSION})
     world.open_accounts(20_000)
     listings = world.exchange.context.the(Marketplace).listings.by_number
     stop = core.Conditional(buy(1, 1), core.Trigger.RISES, 100 * PRICE, 0, "")

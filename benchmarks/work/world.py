@@ -11,7 +11,6 @@ from benchmarks.work.arguments import copies_max
 from benchmarks.work.timing import Sample, kind_of, refused_ids, without_collector
 from outcry.exchange import Admitted, BlockInput, BlockResult, Exchange
 from outcry.exchange.envelope import Authorization, Envelope
-from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.genesis import OperatorGenesis, PoolTerms
 from outcry.exchange.types.scopes import NOBODY, SCOPE_ALL
@@ -50,8 +49,11 @@ class LargeWorld(PerpetualWorld):
         self._share, self._seconds = share, 0.0
         pool = PoolTerms(KEYS, [10] * len(TOKENS), [AMOUNT_MAX] * len(TOKENS))
         stakes = [OperatorGenesis(address, 10_000) for address in OWNERS[: len(VALIDATORS)]]
-        rules = {"staking": make_staking(operators=stakes), "vault_version": 2, "pool": pool}
-        super().__init__(WEALTH_UNITS, version=NEWEST, **rules | changes)
+        rules = {
+            "staking": make_staking(operators=stakes),
+            "pool": pool,
+        }
+        super().__init__(WEALTH_UNITS, **rules | changes)
         self.exchange.engine.meter.is_enforced = False
         self._built = Counter[Trader]()
         self.operators = [self.owner(address, DRIVER_UNITS) for address in OWNERS][: len(stakes)]
@@ -60,7 +62,7 @@ class LargeWorld(PerpetualWorld):
         return Exchange(make_genesis(**changes), NETWORK, VALIDATORS, VAULT)
 
     def carry_out(self, block: BlockInput) -> BlockResult:
-        block = replace(block, version=self.version, proofs=_AllHold())
+        block = replace(block, proofs=_AllHold())
         with without_collector():
             began = process_time()
             result = self.exchange.apply(block)

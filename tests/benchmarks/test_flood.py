@@ -4,7 +4,7 @@ import pytest
 
 from benchmarks.flood.envelopes import HIDDEN
 from benchmarks.flood.network import Flood, measure
-from benchmarks.flood.plain import SHAPES, overhead_rows, whole_order_row
+from benchmarks.flood.plain import SHAPES, plain_rows
 from outcry.devnet.load import LoadPlan
 from outcry.primitives import codec
 from outcry.primitives.sealing import PADDED_BYTES
@@ -18,15 +18,8 @@ def test_the_sealed_flood_fills_the_shortest_seal():
 
 
 @pytest.mark.long
-def test_plain_orders_are_executed_whole_with_and_without_the_meter():
-    rows = [*overhead_rows(1), whole_order_row(1, 500)]
-    assert [row.ratio > 0 for row in rows] == [True] * (len(SHAPES) + 1)
-
-
-def test_the_share_of_the_meter_does_not_follow_the_speed_of_the_machine(monkeypatch):
-    times = [[time * slowness for slowness in (1, 3, 2)] for time in (0.011, 0.010, 200)]
-    monkeypatch.setattr("benchmarks.flood.plain.in_turns", lambda *_: times)
-    assert whole_order_row().ratio == pytest.approx(1.01)
+def test_plain_orders_are_executed_whole():
+    assert [row.ours > 0 for row in plain_rows(1)] == [True] * len(SHAPES)
 
 
 @pytest.mark.cluster

@@ -88,7 +88,7 @@ def test_five_members_of_etcd_take_writes():
 
 def test_a_simulated_leader_takes_as_long_as_the_real_one_last_did():
     committee = Committee(NETWORK, 1, [Validator(key.public, 1) for key in KEYS])
-    leaders = Leaders(Genesis(cid_of(b""), 0, committee), KEYS, version=6)
+    leaders = Leaders(Genesis(cid_of(b""), 0, committee), KEYS)
     leaders.take([], 0)
     delays = []
     for now_s in range(0, 120, 10):

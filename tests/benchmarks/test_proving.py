@@ -30,11 +30,11 @@ def test_every_row_of_starts_has_a_figure():
 
 
 @pytest.mark.long
-def test_finality_holds_up_trades_only_under_version_7(monkeypatch):
+def test_finality_holds_up_no_trade(monkeypatch):
     from benchmarks.states import finality
 
     monkeypatch.setattr(finality, "PROVED_SLOTS_MAX", 2_000)
     sizes = finality.Sizes(offers=(1,), epochs=3, accounts=20, block_slots=20, backlog_slots=200)
     rate, backlog, *_ = finality.measure(sizes)
-    assert rate.ours == 1 > 4 * rate.peer_value
+    assert rate.ours == 1
     assert backlog.ours > 2_000

@@ -7,7 +7,7 @@ from outcry.exchange.money import light_rollups
 
 
 @pytest.mark.long
-def test_light_blocks_take_less_gas_than_the_full_ones_of_version_7(monkeypatch):
+def test_light_blocks_take_less_gas_than_full_ones(monkeypatch):
     monkeypatch.setattr(light_rollups, "FULL_INTERVAL_MS_MAX", 150_000)
     gas, full, light = measure(holders=1_000, full_blocks=1)
     assert 0.2 < gas.ratio < 0.9

@@ -59,7 +59,6 @@ class Leaders:
         self,
         genesis: Genesis,
         keys: Sequence[Signer],
-        version: int,
         start: EpochStart | None = None,
     ) -> None:
         first = genesis.committee
@@ -70,7 +69,6 @@ class Leaders:
         if start is not None:
             self._state.begin_at(start, ())
         self._pacemaker = Pacemaker(Timing())
-        self._pacemaker.version = version
         self._proposer = Proposer(self._state, EvidencePool(), self._pacemaker)
         self._keys = keys
         self._delays_s = deque[tuple[_Turn, float]](maxlen=TURNS_ITEMS_MAX)  # newest first

@@ -51,7 +51,7 @@ class Mirror:
         self._keys = keys
         signers = [item.signing() for item in keys]
         self._signers = {place: key for place, key in enumerate(signers) if place != REAL}
-        self._leaders = Leaders(agreement(genesis), signers, genesis.version, start)
+        self._leaders = Leaders(agreement(genesis), signers, start)
         self._first_epoch = start.epoch if start else self.shares.group.epoch
         self._reports = Reports(self._network, self._signers)
         self._peers: dict[int, Network] = {}

@@ -6,9 +6,8 @@ from dataclasses import replace
 import pytest
 import trio
 
-from benchmarks.aged.__main__ import NETWORK, RELEASE, compare, measure
+from benchmarks.aged.__main__ import NETWORK, compare, measure
 from benchmarks.aged.run import run
-from benchmarks.support.releases import Release, UnknownRevision
 from outcry.devnet.aged import cache
 from outcry.devnet.aged.cache import install_aged
 from outcry.devnet.aged.size import AgedSize
@@ -67,13 +66,9 @@ def test_a_day_old_copy_trades_restarts_pays_out_and_lets_a_node_join(tmp_path):
 
 @pytest.mark.cluster
 @pytest.mark.full
-def test_the_benchmark_runs_beside_a_release_with_a_single_file(monkeypatch):
+def test_the_benchmark_runs_with_and_without_local_snapshots(monkeypatch):
     monkeypatch.setenv(PROCESSES_VARIABLE, "2")
-    monkeypatch.setattr(Release, "build", lambda _: None)  # its Python sources run, too
-    try:
-        rows = measure(1, TINY, LoadPlan(10, 2, TINY.accounts, sealed=True), RELEASE)
-    except UnknownRevision as error:
-        pytest.skip(str(error))
+    rows = measure(1, TINY, LoadPlan(10, 2, TINY.accounts, sealed=True))
     written = [row.name for row in rows if row.name.startswith("written") and row.ratio]
     assert [name.split()[-1] for name in written] == ["all", "journal", "rest"]
 
