@@ -51,7 +51,6 @@ from outcry.consensus.effects import Send as Send
 from outcry.consensus.effects import SetComputed as SetComputed
 from outcry.consensus.effects import SharesCounted as SharesCounted
 from outcry.consensus.effects import Tick as Tick
-from outcry.consensus.effects import VersionInForce as VersionInForce
 from outcry.consensus.effects import WatchBegan as WatchBegan
 from outcry.consensus.effects import WatchEnded as WatchEnded
 from outcry.consensus.epoch_start import EpochStart as EpochStart

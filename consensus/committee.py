@@ -8,10 +8,9 @@ from outcry.consensus.faults import BadVoteSignature, UnknownValidator
 from outcry.consensus.leaders import Leaders, Standing, prolonged
 from outcry.primitives import ed25519
 from outcry.primitives.hashing import digest
-from outcry.primitives.protocol_versions import BALLOTS_VERSION, RESPONSIVE_VERSION
 from outcry.primitives.signer import Signer as Signer
+from outcry.primitives.validator_set import BALLOTS_MARK, RESPONSIVE_MARK, ValidatorSet
 from outcry.primitives.validator_set import VALIDATORS_ITEMS_MAX as VALIDATORS_ITEMS_MAX
-from outcry.primitives.validator_set import ValidatorSet
 
 if TYPE_CHECKING:
     from outcry.consensus.block import Block
@@ -43,8 +42,11 @@ class Committee:
     """Validators by place, with integer power (docs/internals/consensus.md, The setting).
 
     A place may be vacant: then its power is 0, and nobody signs for it. `set` is what the
-    committee was made from where the set can change. It names the rules for leaders; without one
-    they are those of `version`, the protocol of the genesis.
+    committee was made from where the set can change.
+
+    Which blocks are valid depends on the mark in the set's seed (`validator_set.seed_under`). An
+    old set keeps its mark for as long as it stays. Without a set, `mark` is that of the genesis.
+
     `verify` is the signature scheme and `schedule` the order of leaders; only simulations choose
     others than Ed25519 and the rules of `consensus.leaders`.
     """
@@ -60,7 +62,7 @@ class Committee:
         verify: Verify = ed25519.verify,
         schedule: Schedule | None = None,
         set_: ValidatorSet | None = None,
-        version: int = 1,
+        mark: bytes = BALLOTS_MARK,
     ) -> None:
         if not 1 <= len(validators) <= VALIDATORS_ITEMS_MAX:
             raise ValueError(f"a committee has 1 to {VALIDATORS_ITEMS_MAX} validators")
@@ -74,10 +76,10 @@ class Committee:
         self.set = set_
         self.verify = verify
         self._schedule = schedule
-        self._version = version
-        self._awaits_absent = version >= RESPONSIVE_VERSION if set_ is None else set_.is_responsive
-        self.is_by_ballots = version >= BALLOTS_VERSION if set_ is None else set_.is_by_ballots
-        """Whether the rules of version 9 hold: up to 64 voters, whose powers may be far apart."""
+        self._mark = mark if set_ is None else set_.seed
+        self._awaits_absent = self._mark.startswith(RESPONSIVE_MARK)
+        self.is_by_ballots = self._mark.startswith(BALLOTS_MARK)
+        """Whether it has room for 64 voters, whose powers may be far apart."""
         self.weights = [validator.power for validator in validators]
         self._powers_of: dict[int, int] = {}
         self._verified: set[tuple[int, bytes, bytes]] = set()
@@ -140,7 +142,7 @@ class Committee:
         return self.weights[index]
 
     def influence(self, index: int) -> int:
-        """A validator's weight in the rules that went by heads before version 9."""
+        """A validator's power, or 1 in a committee that was not elected by ballots."""
         return self.weights[index] if self.is_by_ballots else 1
 
     def power_of(self, members: int) -> int:
@@ -203,7 +205,7 @@ class Committee:
             self.validators,
             verify=self.verify,
             schedule=self._schedule,
-            version=self._version,
+            mark=self._mark,
         )
 
     def check(self, index: int, domain: str, body: bytes, signature: bytes) -> None:

@@ -225,16 +225,6 @@ class Announced:
 
 
 @dataclass(frozen=True, slots=True)
-class VersionInForce:
-    """The version of the protocol by which the newest block was executed.
-
-    It decides when the replica speaks, never what is valid: validators learn it at different times.
-    """
-
-    version: int
-
-
-@dataclass(frozen=True, slots=True)
 class Priced:
     """This validator's newest `PriceReport`, or nothing if that is empty. It replaces the one
     before, and rides in a report link that is made anyway, up to `until_ms`."""
@@ -327,7 +317,6 @@ Event = (
     | Observed
     | Answered
     | Announced
-    | VersionInForce
     | Priced
     | ChainArrived
     | Executed

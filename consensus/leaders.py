@@ -11,7 +11,7 @@ Without a seed all start with none, and a permutation decides between equals.
 A leader that fails is passed over for a while, longer with each failure in a row. The rule reads
 only skipped rounds in the proposal's own ancestors, up to the last one that they commit: all who
 look at a block compute the same leader. Never are so many passed over that the rest is no quorum.
-From version 8 of the protocol on, a penalty runs down only while its validator takes part.
+A penalty runs down only while its validator takes part.
 """
 
 from collections.abc import Container, Mapping, Sequence

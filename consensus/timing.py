@@ -12,8 +12,8 @@ REST_MS_MAX = 20_000  # then blocks are made: 30 s without one count as a stalle
 class Timing:
     """A validator's intervals and timeouts; validators with different ones still agree.
 
-    block_interval_ms   least time between two proposals seen; from `ADAPTIVE_VERSION` on, on
-                        average, unless it is longer than usual
+    block_interval_ms   least time between two proposals seen: on average, since blocks come in
+                        pairs, or between any two if it is longer than usual
     idle_interval_ms    a leader without anything to order waits this long
     report_interval_ms  least time between two links of the own report that leave by themselves;
                         most leave with a vote or a proposal

@@ -88,7 +88,7 @@ class Duty(ABC, Generic[R]):
     """Counts one duty of the validators at the places `members` over one epoch.
 
     With `misses_max` it remembers up to so many misses of each, as long as it lives: they are not
-    in its record. With `powers` by place, as from version 9 on, medians go by them, not by heads.
+    in its record. With `powers` by place, medians go by them, not by heads.
     """
 
     name: str

@@ -121,8 +121,8 @@ class LinkPool:
     def _queued(self, author: int, tip: ReportTip) -> Generator[tuple[int, int, _Held], None, None]:
         """An author's next links as (turn, author, link), so that nobody's crowd others out.
 
-        From version 9 on, a full block is shared by power (weighted fair queueing): nine tiny
-        voters could otherwise fill it. Before, each author has one link in each turn.
+        A full block is shared by power (weighted fair queueing): nine tiny voters could otherwise
+        fill it. In a committee that was not elected by ballots, each has one link in each turn.
         """
         committee, used = self._committee, 0
         for found in self._next(author, tip):

@@ -3,8 +3,6 @@
 from outcry.consensus.replica.pairs import Pairs
 from outcry.consensus.replica.patience import Patience
 from outcry.consensus.timing import BLOCK_INTERVAL_MS, Timing
-from outcry.consensus.upgrades import FIRST_VERSION
-from outcry.primitives.protocol_versions import ADAPTIVE_VERSION, RESPONSIVE_VERSION
 
 GATHER_MS_MAX = 20  # a leader's wait for a quorum to report what some have, if rounds are quick
 FORWARD_QC_MS = (
@@ -28,7 +26,8 @@ class Pacemaker:
 
     def __init__(self, timing: Timing) -> None:
         self._timing = timing
-        self.version: int = FIRST_VERSION
+        # An operator's longer interval holds between any two blocks, so they form no pairs.
+        self._is_paired = timing.block_interval_ms <= BLOCK_INTERVAL_MS
         self.pause_ms = 0
         self.pause_ms_max = timing.round_timeout_ms // _PAUSES_A_TIMEOUT
         self._pairs = Pairs(2 * timing.block_interval_ms)
@@ -41,25 +40,6 @@ class Pacemaker:
         self._news_ms: int | None = None
         self._timeout_sent_ms: int | None = None
         self._failed_rounds = 0
-
-    @property
-    def is_adaptive(self) -> bool:
-        """Whether the protocol in force lets the times of blocks follow the demand."""
-        return self.version >= ADAPTIVE_VERSION
-
-    @property
-    def is_responsive(self) -> bool:
-        """Whether the protocol in force lets the waits for leaders and links follow the rounds."""
-        return self.version >= RESPONSIVE_VERSION
-
-    @property
-    def _usual_round_ms(self) -> int:
-        return self.patience.usual_ms if self.is_responsive else 0
-
-    @property
-    def _is_paired(self) -> bool:
-        """Whether blocks come in pairs; an operator's longer interval holds between any two."""
-        return self.is_adaptive and self._timing.block_interval_ms <= BLOCK_INTERVAL_MS
 
     @property
     def is_after_gap(self) -> bool:
@@ -177,7 +157,7 @@ class Pacemaker:
         """
         if self._pairs.has_gap:
             return self.proposal_due_ms
-        linger_ms = min(LINGER_MS_MAX, self._usual_round_ms // _LINGERS_A_ROUND)
+        linger_ms = min(LINGER_MS_MAX, self.patience.usual_ms // _LINGERS_A_ROUND)
         return max(self.proposal_due_ms, self._entered_ms + linger_ms)
 
     @property
@@ -195,7 +175,7 @@ class Pacemaker:
     def gathered_ms(self) -> int:
         """When to propose if a few report something new, and the others soon will."""
         since_ms = self._entered_ms if self._news_ms is None else self._news_ms
-        gather_ms = max(GATHER_MS_MAX, min(2 * self._usual_round_ms // 3, self.pause_ms_max))
+        gather_ms = max(GATHER_MS_MAX, min(2 * self.patience.usual_ms // 3, self.pause_ms_max))
         if self.is_after_gap:  # the pauses of the others may be longer
             return max(self._pairs.due_ms + self.pause_ms + GATHER_MS_MAX, since_ms + gather_ms)
         return max(self.proposal_due_ms, since_ms + gather_ms)

@@ -79,7 +79,7 @@ class Proposer:
     def is_news(self, link: ReportLink) -> bool:
         """Whether a block should be made for a link; a late report of envelopes that have their
         places changes nothing, and waits for the next one."""
-        if self._pacemaker.is_adaptive and self._state.sequencer.are_sequenced(link.items):
+        if self._state.sequencer.are_sequenced(link.items):
             return link.has_urgent_statement
         return link.is_worth_a_block
 

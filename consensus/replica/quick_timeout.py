@@ -55,8 +55,7 @@ class QuickTimeout:
 
     def expires(self, now_ms: int) -> bool:
         """Whether to give up the round now; call it after each event."""
-        pacemaker = self._pacemaker
-        if self._proposed_ms is not None or pacemaker.has_given_up or not pacemaker.is_responsive:
+        if self._proposed_ms is not None or self._pacemaker.has_given_up:
             self._due_ms = ENDLESS_MS
             return False
         self._look(now_ms)

@@ -53,7 +53,6 @@ from outcry.consensus.effects import (
     SetComputed,
     SharesCounted,
     Tick,
-    VersionInForce,
     WatchBegan,
     WatchEnded,
     certified_entry,
@@ -301,8 +300,6 @@ class Replica:
                 self._proposer.deal(event)
             case Observed() | Answered() | Announced() | Priced() | SharesCounted():
                 self._report(event)
-            case VersionInForce(version):
-                self._pacemaker.version = max(version, self._pacemaker.version)
             case Tick():
                 pass
         self._pending.extend(effects)
@@ -525,11 +522,6 @@ class Replica:
 
     # The clock
 
-    @property
-    def is_adaptive(self) -> bool:
-        """Whether the protocol in force lets the times of blocks follow the demand."""
-        return self._pacemaker.is_adaptive
-
     def slow_down(self, pause_ms: int) -> None:
         """Leave so much more time between two blocks, until the next call: this node is short of
         it. There is no pause while more envelopes have their places than one batch holds."""
@@ -705,17 +697,14 @@ class Replica:
         self._meter.proposed(block.round, now_ms)
         self._attester.take_checkpoint(block)
         self._commit_by(self._state.safety.high_qc, now_ms)
-        effects = self._consider(block, now_ms)
-        if self._pacemaker.is_adaptive:
-            effects += self._retry_orphans(now_ms)
-        return effects
+        return self._consider(block, now_ms) + self._retry_orphans(now_ms)
 
     def _has_overtaken(self, block: Block) -> bool:
         """Whether a block has come before its parent of the current round, as the second of a pair
         easily does. Its certificate then waits with it, or the parent would get no vote."""
         state = self._state
         is_next = block.tc is None and block.qc.round == state.safety.round
-        return self._pacemaker.is_adaptive and is_next and state.tree.get(block.parent) is None
+        return is_next and state.tree.get(block.parent) is None
 
     def _on_other_epoch(self, block: Block, sender: int, now_ms: int) -> list[Effect]:
         """A block of the next epoch may bring the proof that this one is over."""
@@ -1050,7 +1039,7 @@ class Replica:
             self._enter(now_ms)
         self._commit_by(qc, now_ms)
         node = state.tree.get(qc.block)
-        if self._pacemaker.is_adaptive and node and not self._proposer.is_followed(node):
+        if node and not self._proposer.is_followed(node):
             self._pacemaker.will_not_vote()
 
     def _adopt_timeout(self, tc: TimeoutCertificate | None, now_ms: int) -> None:

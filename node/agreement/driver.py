@@ -250,14 +250,10 @@ class Driver:
         self._check_clock()
         effects: list[consensus.Effect] = []
         if not self._clock.is_virtual:
-            self._replica.slow_down(self._pause_ms())
+            self._replica.slow_down(self._pace.pause_ms())
         for _ in range(min(len(self._inbox), EVENTS_PER_FLUSH_MAX)):
             effects += self._handle(self._inbox.popleft(), now_ms)
         return effects
-
-    def _pause_ms(self) -> int:
-        pace = self._pace
-        return pace.adaptive_pause_ms() if self._replica.is_adaptive else pace.pause_ms()
 
     async def _wait(self) -> None:
         """Until an event comes or the replica wants to be woken."""
@@ -383,5 +379,5 @@ class Driver:
             len(self._inbox),
             self._counts["refused"],
             round(self._pace.busy_share, 2),
-            self._pause_ms(),
+            self._pace.pause_ms(),
         )

@@ -59,11 +59,7 @@ class Pace(trio.abc.Instrument):
         """How much longer than usual to wait between two blocks, at present."""
         self._sample()
         strain = _between(100 * self.busy_share, BUSY_PERCENT_MIN, BUSY_PERCENT_MAX)
-        return round(PAUSE_MS_MAX * strain)
-
-    def adaptive_pause_ms(self) -> int:
-        """The pause of `pause_ms`, shortened as far as the loop has a core of its own."""
-        pause_ms = self.pause_ms()
+        pause_ms = round(PAUSE_MS_MAX * strain)
         if not pause_ms:
             return 0
         running_percent = 100 * self._running_share / self.busy_share

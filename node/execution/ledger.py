@@ -16,7 +16,7 @@ from dataclasses import dataclass, replace
 import structlog
 import trio
 
-from outcry.consensus import Announced, Finalized, SetComputed, VersionInForce
+from outcry.consensus import Announced, Finalized, SetComputed
 from outcry.consensus.upgrades import Upgrades
 from outcry.exchange import Admitted, Event, Exchange, Refused
 from outcry.node.agreement.interface import EventSink
@@ -322,7 +322,6 @@ class Ledger:
 
     def _announce(self, driver: EventSink, epoch: int) -> None:
         """Say once an epoch what this program knows; warn of unsafe and unknown versions."""
-        driver.post(VersionInForce(self.upgrades.version))
         announcement = self.upgrades.announcement(self.known)
         if announcement:
             driver.post(Announced(epoch, announcement))

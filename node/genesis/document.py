@@ -21,7 +21,7 @@ from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.primitives.text import document
 from outcry.primitives.text.text_files import TextUnreadable, parse_json, read_text
-from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX
+from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX, seed_under
 from outcry.settlement import Deployment, TokenDeployment
 
 GENESIS_BYTES_MAX = 1 << 20  # larger files are refused with E431
@@ -34,7 +34,7 @@ def agreement(genesis: NetworkGenesis) -> Genesis:
         committee = Committee.of(network, set_)
     else:
         members = [Validator(item.consensus, item.power) for item in genesis.validators]
-        committee = Committee(network, FIRST_EPOCH, members, version=genesis.version)
+        committee = Committee(network, FIRST_EPOCH, members, mark=seed_under(genesis.version))
     return Genesis(cid_of(genesis.block()), genesis.time_ms, committee, genesis.epoch_ms)
 
 

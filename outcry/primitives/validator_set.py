@@ -29,8 +29,8 @@ SET_CERTIFICATE_BYTES_MAX = SET_BYTES_MAX + SIGNATURES_BYTES_MAX  # larger: refu
 SET_DOMAIN = "outcry/set/1"  # under which validators sign the next set
 CHECKPOINT_DOMAIN = "outcry/checkpoint/1"  # under which they sign a state root
 _DIGEST = "outcry/validator-set/1"
-_RESPONSIVE_MARK = b"leaders/2"  # too long to begin a random seed by chance
-_BALLOTS_MARK = _RESPONSIVE_MARK + b"ballots"
+RESPONSIVE_MARK = b"leaders/2"  # too long to begin a random seed by chance
+BALLOTS_MARK = RESPONSIVE_MARK + b"ballots"
 _LENGTH_BYTES = 4  # after that mark: the length of the epoch in ms, or 0 for that of the genesis
 
 Place = Annotated[int, msgspec.Meta(ge=0, lt=VALIDATORS_ITEMS_MAX)]
@@ -81,16 +81,16 @@ class ValidatorSet(Record):
     @property
     def is_responsive(self) -> bool:
         """Whether it was elected under `RESPONSIVE_VERSION` or a later one; see `seed_under`."""
-        return self.seed.startswith(_RESPONSIVE_MARK)
+        return self.seed.startswith(RESPONSIVE_MARK)
 
     @property
     def is_by_ballots(self) -> bool:
         """Whether it was elected under `BALLOTS_VERSION` or a later one; see `seed_under`."""
-        return self.seed.startswith(_BALLOTS_MARK)
+        return self.seed.startswith(BALLOTS_MARK)
 
     def epoch_ms(self, genesis_ms: int) -> int:
         """How long its epoch lasts, in a network that began with epochs of `genesis_ms`."""
-        length = self.seed[len(_BALLOTS_MARK) :][:_LENGTH_BYTES] if self.is_by_ballots else b""
+        length = self.seed[len(BALLOTS_MARK) :][:_LENGTH_BYTES] if self.is_by_ballots else b""
         return int.from_bytes(length, "big") or genesis_ms
 
     def digest(self, network: bytes) -> bytes:
@@ -124,9 +124,9 @@ def seed_under(version: int, beacon: bytes = bytes(32), epoch_ms: int = 0) -> by
     from which all nodes know an epoch's rules and limits before its first block, and its length if
     a proposal has set that to `epoch_ms`.
     """
-    mark = _RESPONSIVE_MARK if version >= RESPONSIVE_VERSION else b""
+    mark = RESPONSIVE_MARK if version >= RESPONSIVE_VERSION else b""
     if version >= BALLOTS_VERSION:
-        mark = _BALLOTS_MARK + epoch_ms.to_bytes(_LENGTH_BYTES, "big")
+        mark = BALLOTS_MARK + epoch_ms.to_bytes(_LENGTH_BYTES, "big")
     return mark + beacon[len(mark) :]
 
 

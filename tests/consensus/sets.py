@@ -3,7 +3,7 @@
 from outcry import consensus
 from outcry.consensus import Member as SetMember
 from outcry.primitives import codec
-from tests.consensus.world import GENESIS_CID, NETWORK, START_MS, World
+from tests.consensus.world import GENESIS_CID, NETWORK, SET_SEED, START_MS, World
 
 POLL_MS = 200
 
@@ -31,7 +31,7 @@ class SetWorld(World):
 
     def start(self, index, voice=consensus.Voice.SPEAKING, from_epoch=True):
         if self.genesis.committee.set is None:
-            first = consensus.ValidatorSet(1, self.plan(self.keys, 1))
+            first = consensus.ValidatorSet(1, self.plan(self.keys, 1), SET_SEED)
             committee = consensus.Committee.of(NETWORK, first)
             self.genesis = consensus.Genesis(
                 GENESIS_CID, START_MS, committee, self.genesis.epoch_ms
@@ -58,7 +58,7 @@ class SetWorld(World):
     def compute(self, member, epoch):
         """Execution reaches the first block of `epoch`."""
         if self.computes(member.index, epoch):
-            following = consensus.ValidatorSet(epoch + 1, self.plan(self.keys, epoch + 1))
+            following = consensus.ValidatorSet(epoch + 1, self.plan(self.keys, epoch + 1), SET_SEED)
             self._later(5, member.index, consensus.SetComputed(codec.encode(following)))
 
     def send(self, sender, to, kind, payload):

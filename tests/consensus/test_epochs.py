@@ -129,7 +129,7 @@ def test_validators_that_agreed_on_more_epochs_than_their_journals_have_proofs_f
 
 def test_a_timeout_that_ends_the_epoch_does_not_bring_its_old_certificate_into_the_next():
     """The certificate of round 40 would be the highest there until round 41 was reached."""
-    world = World(4, seed=35, epoch_ms=EPOCH_MS)
+    world = World(4, seed=35, epoch_ms=EPOCH_MS, delay_ms=(3, 4))  # no block is overtaken
     replica = world.members[0].replica
     last = None
     while last is None:

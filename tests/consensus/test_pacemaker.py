@@ -36,14 +36,15 @@ def test_a_timeout_is_repeated_until_the_next_round_begins():
 
 def test_a_leader_without_anything_to_order_waits_longer():
     pacemaker = started()
-    assert pacemaker.proposal_due_ms == 10_025
+    assert pacemaker.proposal_due_ms == 10_000
     assert pacemaker.idle_proposal_due_ms == 10_500
 
 
-def test_proposals_keep_their_distance_also_in_idle_rounds():
-    pacemaker = started()
+def test_with_a_longer_interval_proposals_keep_their_distance_also_in_idle_rounds():
+    pacemaker = Pacemaker(Timing(block_interval_ms=40))
+    pacemaker.start(10_000)
     pacemaker.proposed(10_490)
-    assert pacemaker.proposal_due_ms == pacemaker.idle_proposal_due_ms == 10_515
+    assert pacemaker.proposal_due_ms == pacemaker.idle_proposal_due_ms == 10_530
 
 
 def test_a_pause_concerns_one_validator():

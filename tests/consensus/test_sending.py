@@ -260,8 +260,11 @@ def test_a_checkpoint_leaves_soon_also_if_nothing_else_is_said():
     world = Watched(5, seed=9)
     name = world.submit(b"only one")
     world.run_until(lambda: executed_everywhere(world, [name]), ms=1_000)
-    height, start = world.height(), world.now
+    height = world.height()
     world.run_for(RIDE_MS_MAX + 8)
-    votes = world.said_since(start - 1, Kind.CHECKPOINT)
-    heights = {codec.decode(CheckpointVote, wire, bytes_max=1_000).height for *_, wire in votes}
-    assert height in heights
+    signers = {
+        sender
+        for _, sender, _, wire in world.said_since(0, Kind.CHECKPOINT)
+        if codec.decode(CheckpointVote, wire, bytes_max=1_000).height == height
+    }
+    assert signers == set(range(5))

@@ -9,20 +9,23 @@ from outcry import consensus
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.hashing import digest
 from outcry.primitives.ipfs.cid import cid_of
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
+from outcry.primitives.validator_set import seed_under
 
 NETWORK = b"\x07" * 32
 GENESIS_CID = cid_of(b"genesis")
 START_MS = 1_000_000
 ASK_MS = 20
+SET_SEED = seed_under(PROTOCOL_VERSION)
 
 
-def committee_of(count, powers=None, schedule=None):
+def committee_of(count, powers=None, schedule=None, mark=SET_SEED):
     keys = [SigningKey(bytes([index + 1]) * 32) for index in range(count)]
     powers = powers or [1] * count
     members = [
         consensus.Validator(key.public, power) for key, power in zip(keys, powers, strict=True)
     ]
-    return keys, consensus.Committee(NETWORK, 1, members, schedule=schedule)
+    return keys, consensus.Committee(NETWORK, 1, members, schedule=schedule, mark=mark)
 
 
 @dataclass
@@ -51,9 +54,9 @@ class Member:
 
 class World:
     def __init__(
-        self, count=5, seed=0, powers=None, timing=None, delay_ms=(1, 8), epoch_ms=0, schedule=None
+        self, count=5, seed=0, powers=None, timing=None, delay_ms=(1, 8), epoch_ms=0, **committee
     ):
-        self.keys, self.committee = committee_of(count, powers, schedule)
+        self.keys, self.committee = committee_of(count, powers, **committee)
         self.genesis = consensus.Genesis(GENESIS_CID, START_MS, self.committee, epoch_ms)
         self.random = random.Random(seed)
         self.timing = timing or consensus.Timing()

@@ -131,7 +131,7 @@ class Seeded(BySeed):
 
     def run(self) -> Finding | None:
         made = simulation.generate(self.seed, self.nodes, self.count)
-        made = replace(made, patience_ms=PATIENCE_MS, timers_version=1)  # as in places.json
+        made = replace(made, patience_ms=PATIENCE_MS)
         return found_in(simulation.World(made))
 
     def calm(self) -> Finding | None:

@@ -37,7 +37,6 @@ from outcry.exchange.types.registration import ValidatorKeys
 from outcry.features.staking.types.events import Rewarded
 from outcry.node.validators.epoch_inputs import candidates_of, epoch_input, with_scores
 from outcry.primitives import codec
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.primitives.validator_set import Member, ValidatorSet
 
 STAKE = 1_000 * XOM
@@ -97,7 +96,7 @@ class Chain:
         places = [member.place for member in self.in_force.members]
         observations = () if seen is None else tuple((place, seen) for place in places)
         batch, self._pending = tuple(self._pending), []
-        block = BlockInput(height, time_ms, batch, observations, epoch, BALLOTS_VERSION)
+        block = BlockInput(height, time_ms, batch, observations, epoch)
         for event in self.exchange.apply(block).events:
             if isinstance(event, Rewarded):
                 self.pay[event.operator] += event.units

@@ -19,7 +19,6 @@ from outcry.exchange.due import NEVER
 from outcry.primitives import codec, ed25519
 from outcry.primitives.hashing import digest
 from outcry.primitives.ipfs.cid import cid_of
-from outcry.primitives.protocol_versions import RESPONSIVE_VERSION
 
 EVENTS_PER_FLUSH_MAX = 512  # more wait for the next flush, as in `node.agreement.driver`
 CHAIN_BLOCKS_ITEMS_MAX = (
@@ -66,7 +65,6 @@ class AgreementNode:
         count: int,
         computing: "Computing | None" = None,
         rests: bool = False,
-        version: int = 1,
         checkpoint_heights: int = CHECKPOINT_HEIGHTS,
     ) -> None:
         """`count` nodes are there; `computing` where the set of validators changes."""
@@ -77,7 +75,6 @@ class AgreementNode:
         self._judge = judge
         self._timing = timing
         self._count = count
-        self._version = version
         self._checkpoint_heights = checkpoint_heights
         self._computing = computing
         self._due_ms = NEVER if rests else None
@@ -265,8 +262,7 @@ class AgreementNode:
         disk.roots.append(root)
         self._executed.update(commit.batch)
         schedule = self._schedule
-        if self._version >= RESPONSIVE_VERSION:
-            schedule.see(block.height, block.time_ms, len(commit.batch))
+        schedule.see(block.height, block.time_ms, len(commit.batch))
         signed = schedule.wants_checkpoint(block.height)
         self.post(consensus.Executed(block.height, root, signed, self._due_ms, schedule.is_awaited))
         self._compute(block, now_ms)
@@ -321,8 +317,7 @@ class Computing:
     There is no exchange here that would tell who has which stake.
     """
 
-    def __init__(self, plan: SetPlan, keys: Sequence[consensus.Signer], version: int = 1) -> None:
-        self._version = version
+    def __init__(self, plan: SetPlan, keys: Sequence[consensus.Signer]) -> None:
         self._plan = plan
         self._keys = keys
 
@@ -331,7 +326,7 @@ class Computing:
         never does."""
         if not self._plan.computes(node, epoch):
             return None
-        found = self._plan.validator_set(self._keys, epoch + 1, self._version)
+        found = self._plan.validator_set(self._keys, epoch + 1)
         return now_ms + self._plan.late_ms[node], codec.encode(found)
 
 
@@ -351,7 +346,6 @@ class AgreementFleet:
         schedule: Callable[[int], int] | None = None,
         sets: SetPlan | None = None,
         rests: bool = False,
-        version: int = 1,
         checkpoint_heights: int = CHECKPOINT_HEIGHTS,
     ) -> None:
         make: Callable[[bytes], consensus.Signer] = StandInKey
@@ -359,24 +353,21 @@ class AgreementFleet:
         if signatures == "ed25519":
             make, verify = ed25519.SigningKey, ed25519.verify
         self.keys = [make(bytes([index + 1]) * 32) for index in range(len(powers))]
-        self._computing = None if sets is None else Computing(sets, self.keys, version)
+        self._computing = None if sets is None else Computing(sets, self.keys)
         if sets is not None:
-            first = sets.validator_set(self.keys, 1, version)
+            first = sets.validator_set(self.keys, 1)
             committee = consensus.Committee.of(NETWORK, first, verify=verify, schedule=schedule)
         else:
             members = [
                 consensus.Validator(key.public, power)
                 for key, power in zip(self.keys, powers, strict=True)
             ]
-            committee = consensus.Committee(
-                NETWORK, 1, members, verify=verify, schedule=schedule, version=version
-            )
+            committee = consensus.Committee(NETWORK, 1, members, verify=verify, schedule=schedule)
         self.genesis = consensus.Genesis(cid_of(b"simulation"), START_MS, committee, epoch_ms)
         self._trader = make(b"\xee" * 32)
         self._verify = verify
         self._timing = timing or consensus.Timing()
         self._rests = rests
-        self._version = version
         self._checkpoint_heights = checkpoint_heights
 
     def node(self, index: int) -> AgreementNode:
@@ -389,7 +380,6 @@ class AgreementFleet:
             count=len(self.keys),
             computing=self._computing,
             rests=self._rests,
-            version=self._version,
             checkpoint_heights=self._checkpoint_heights,
         )
 

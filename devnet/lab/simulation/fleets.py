@@ -1,13 +1,11 @@
 """The kinds of node that a scenario can name."""
 
 from dataclasses import replace
-from functools import partial
 
 from outcry.consensus import Timing
 from outcry.devnet.lab.simulation.agreement_node import AgreementFleet
 from outcry.devnet.lab.simulation.node import Fleet
 from outcry.devnet.lab.simulation.scenario import Scenario
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 
 KINDS = ("agreement", "full")
 
@@ -27,16 +25,12 @@ def fleet_for(scenario: Scenario) -> Fleet:
             epoch_ms=scenario.epoch_ms,
             sets=scenario.sets,
             rests=scenario.rests,
-            version=scenario.timers_version,
         )
     if scenario.nodes == "full":
         # Imported here: the agreement alone needs neither SQLite nor the exchange.
         from outcry.devnet.lab.simulation.full.fleet import FullFleet
-        from outcry.node.upgrade.versions import KNOWN
 
-        is_wide = scenario.timers_version >= BALLOTS_VERSION
-        fleet = partial(FullFleet, version=BALLOTS_VERSION, known=KNOWN) if is_wide else FullFleet
-        return fleet(
+        return FullFleet(
             scenario.powers,
             seed=scenario.seed,
             signatures=scenario.signatures,

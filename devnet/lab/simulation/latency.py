@@ -1,6 +1,6 @@
 """Times orders in a simulated network whose validators are at given distances.
 
-    world = TimedWorld(distances("world", 7), version=8)
+    world = TimedWorld(distances("world", 7))
     orders = world.trade(ms=10_000, rate=100)
     world.settle()
     waits_ms = [order.final_ms for order in orders]
@@ -93,7 +93,6 @@ class TimedWorld(World):
     def __init__(
         self,
         distances_ms: list[list[int]],
-        version: int,
         *,
         seed: int = 1,
         epoch_ms: int = 0,
@@ -116,14 +115,12 @@ class TimedWorld(World):
             load=(),
             heal_ms=_NEVER_MS,
             sets=SetPlan((powers,), late_ms=(0,) * count),
-            timers_version=version,
         )
         fleet = AgreementFleet(
             powers,
             epoch_ms=epoch_ms,
             sets=scenario.sets,
             rests=True,
-            version=version,
             checkpoint_heights=CHECKPOINT_HEIGHTS,
         )
         super().__init__(scenario, fleet=fleet)

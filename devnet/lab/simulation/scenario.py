@@ -15,18 +15,11 @@ from dataclasses import dataclass, replace
 import msgspec
 
 from outcry.consensus import Timing
-from outcry.consensus.upgrades import FIRST_VERSION
 from outcry.devnet.lab.simulation.byzantine import HABITS, Liar
 from outcry.devnet.lab.simulation.clocks import Drift
 from outcry.devnet.lab.simulation.network import Weather
 from outcry.devnet.lab.simulation.set_lies import SET_HABITS
 from outcry.devnet.lab.simulation.set_plan import SetPlan, drawn_plan
-from outcry.primitives.protocol_versions import (
-    ADAPTIVE_VERSION,
-    BALLOTS_VERSION,
-    RESPONSIVE_VERSION,
-)
-from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX
 
 SIZES = (*(4,) * 8, *(5,) * 8, *(7,) * 3, 16)  # how many validators, as often as listed
 DISTURBANCES_ITEMS_MAX = 6
@@ -120,8 +113,7 @@ class Scenario:
     patience_ms: int = PATIENCE_MS
     sets: SetPlan | None = None
     stakes: bool = False
-    timers_version: int = FIRST_VERSION  # the protocol of timers, and of agreement nodes' leaders
-    rests: bool = False  # whether agreement nodes rest; full ones go by their protocol version
+    rests: bool = False  # whether agreement nodes rest; full ones go by their exchange
 
     @property
     def epochs_wanted(self) -> int:
@@ -195,8 +187,6 @@ def _without_sets(seed: int, nodes: str, count: int | None) -> Scenario:
     disturbances = [
         _disturbance(rng, count, heal_ms) for _ in range(rng.randint(0, DISTURBANCES_ITEMS_MAX))
     ]
-    paired_version = RESPONSIVE_VERSION if seed % 3 else ADAPTIVE_VERSION
-    is_wide = count > LEGACY_VALIDATORS_MAX
     return Scenario(
         seed=seed,
         nodes=nodes,
@@ -212,7 +202,6 @@ def _without_sets(seed: int, nodes: str, count: int | None) -> Scenario:
         disturbances=tuple(sorted(disturbances, key=lambda item: (item.at_ms, item.until_ms))),
         load=_load(rng, count, heal_ms),
         heal_ms=heal_ms,
-        timers_version=BALLOTS_VERSION if is_wide else rng.choice((FIRST_VERSION, paired_version)),
     )
 
 

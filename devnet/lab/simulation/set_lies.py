@@ -93,9 +93,9 @@ class SetLies:
         found = self._random.choice(self._changes)
         if self._random.random() < 0.3:
             shifted = found.following()
-            shifted.members.pop(self._random.randrange(len(shifted.members)))
+            shifted.members.pop(self._random.randrange(len(shifted.members, shifted.seed)))
             if shifted.members:
-                wire = codec.encode(ValidatorSet(block.epoch + 1, shifted.members))
+                wire = codec.encode(ValidatorSet(block.epoch + 1, shifted.members, shifted.seed))
                 found = msgspec.structs.replace(found, epoch=block.epoch, members=wire)
         return codec.encode(found)
 

@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 
 from outcry.consensus import Member, Signer, ValidatorSet
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.primitives.validator_set import seed_under
 
 MEMBERS_MIN = 4
@@ -52,8 +53,8 @@ class SetPlan:
         """Whether a node computes, while `epoch` runs, the set of the next one."""
         return (node, epoch) not in self.never
 
-    def validator_set(self, keys: Sequence[Signer], epoch: int, version: int = 1) -> ValidatorSet:
-        """The set that is planned for `epoch`, under a version of the protocol."""
+    def validator_set(self, keys: Sequence[Signer], epoch: int) -> ValidatorSet:
+        """The set that is planned for `epoch`."""
         return ValidatorSet(
             epoch,
             [
@@ -61,7 +62,7 @@ class SetPlan:
                 for node, power in enumerate(self.row(epoch))
                 if power
             ],
-            seed_under(version),
+            seed_under(PROTOCOL_VERSION),
         )
 
     def _since(self, node: int) -> int:

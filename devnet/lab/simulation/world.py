@@ -15,7 +15,6 @@ from collections.abc import Callable, Iterable
 from hashlib import sha256
 
 from outcry import consensus
-from outcry.consensus.upgrades import FIRST_VERSION
 from outcry.devnet.lab.simulation import checks
 from outcry.devnet.lab.simulation.agreement_node import START_MS
 from outcry.devnet.lab.simulation.byzantine import Adversary
@@ -132,8 +131,6 @@ class World:
         self.requests.restarted(index)
         self.note(index, "starts")
         self._guarded(process, lambda: process.node.start(process.clock.read(self._now_ms)))
-        if process.is_up and self.scenario.timers_version > FIRST_VERSION:
-            process.node.post(consensus.VersionInForce(self.scenario.timers_version))
         for other in range(len(self.processes)):
             if other != index:
                 self.break_link(index, other)

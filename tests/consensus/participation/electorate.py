@@ -15,10 +15,10 @@ from outcry.consensus.participation import (
 )
 from outcry.consensus.participation.seats import capped_shares
 from outcry.primitives.election.phragmen import Ballot, count, finished
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
-from outcry.primitives.validator_set import check_validator_set, seed_under
+from outcry.primitives.validator_set import check_validator_set
 from tests.consensus.participation import registry
 from tests.consensus.participation.registry import RULES, STAKE, operator
+from tests.consensus.world import SET_SEED
 
 OWNER = 10_000  # the validators from this number on belong to one owner
 
@@ -106,7 +106,7 @@ class Electorate:
         return election
 
     def _check(self, election, may_change):
-        check_validator_set(replace(election.set, seed=seed_under(BALLOTS_VERSION, bytes(32))))
+        check_validator_set(replace(election.set, seed=SET_SEED))
         after = {int.from_bytes(one.operator): one.power for one in election.set.members}
         assert sum(after.values()) == POWER_TOTAL
         assert len(after) <= max(len(self.backing), len(self.members), 2)

@@ -1,4 +1,4 @@
-"""From version 8 on, dead and late leaders cost little, and honest ones are not taken for them."""
+"""Dead and late leaders cost little, and honest ones are not taken for them."""
 
 from statistics import mean
 
@@ -8,6 +8,7 @@ from outcry.consensus import Kind, Observed, SeedDealt, Timing, decode_block
 from outcry.consensus.leaders import PENALTY_ROUNDS
 from outcry.consensus.participation import Witness
 from outcry.consensus.participation.score import quality
+from outcry.consensus.replica.patience import Patience
 from outcry.devnet.lab.simulation.agreement_node import NETWORK
 from outcry.devnet.lab.simulation.latency import TimedWorld, distances
 from outcry.node.agreement.pace import PAUSE_MS_MAX
@@ -15,12 +16,12 @@ from outcry.primitives.signer import SignerAway
 
 LAST = 3
 RATE = 50
-TIMEOUT_MS = Timing().round_timeout_ms
+QUICK_TIMEOUT_MS = Timing().round_timeout_ms // 6
 
 
-def warm(count=4, version=8, **options):
+def warm(count=4, **options):
     """A network in one region that has measured its rounds."""
-    world = TimedWorld(distances("region", count), version, **options)
+    world = TimedWorld(distances("region", count), **options)
     world.trade(700, RATE)
     return world
 
@@ -63,11 +64,10 @@ def move_away(world, index, ms):
         row[index] += ms
 
 
-@pytest.mark.parametrize(("version", "stall_ms"), [(8, 250), (7, TIMEOUT_MS)])
-def test_a_dead_leader_stalls_orders_for_one_timeout(version, stall_ms):
-    world = warm(version=version)
+def test_a_dead_leader_stalls_orders_for_one_quick_timeout():
+    world = warm()
     world.crash(LAST)
-    assert stall_ms <= max(waits_ms(world, 600)) < stall_ms + 150
+    assert QUICK_TIMEOUT_MS <= max(waits_ms(world, 600)) < QUICK_TIMEOUT_MS + 150
 
 
 @pytest.mark.long
@@ -80,13 +80,12 @@ def test_a_leader_that_proposes_just_before_the_full_timeout_is_passed_over():
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("version", "failures"), [(8, 1), (7, 2)])
-def test_a_dead_leader_gets_no_further_turn_in_any_epoch(version, failures):
-    world = warm(version=version, epoch_ms=2_500)
+def test_a_dead_leader_gets_no_further_turn_in_any_epoch():
+    world = warm(epoch_ms=2_500)
     world.crash(LAST)
     world.trade(6_500, RATE)
     assert world.replica(0).committee.epoch == 3
-    assert failed_rounds(world) == failures
+    assert failed_rounds(world) == 1
 
 
 @pytest.mark.long
@@ -107,15 +106,12 @@ def test_a_leader_that_returns_serves_its_penalty_and_leads_again():
 @pytest.mark.parametrize("rate", [2, RATE])
 @pytest.mark.parametrize("one_way_ms", [100, 190])
 def test_a_distant_voter_keeps_its_turns_and_its_pay(one_way_ms, rate):
-    shares = {}
-    for version in (7, 8):
-        world = TimedWorld(distances("region", 5), version)
-        move_away(world, LAST, one_way_ms)
-        world.trade(10_000, rate)
-        assert signed_timeouts(world) == 0
-        assert duties(world, LAST)["propose"].hits >= len(blocks(world)) // 5
-        shares[version] = quality(duties(world, LAST)) / quality(duties(world, 0))
-    assert shares[8] > max(0.95, shares[7] - 0.02)
+    world = TimedWorld(distances("region", 5))
+    move_away(world, LAST, one_way_ms)
+    world.trade(10_000, rate)
+    assert signed_timeouts(world) == 0
+    assert duties(world, LAST)["propose"].hits >= len(blocks(world)) // 5
+    assert quality(duties(world, LAST)) > 0.95 * quality(duties(world, 0))
 
 
 @pytest.mark.long
@@ -203,10 +199,13 @@ def test_a_signer_that_is_away_is_not_asked_for_a_timeout_again_and_again(monkey
 
 @pytest.mark.long
 @pytest.mark.parametrize("rate", [1, 2 * RATE])
-def test_waiting_for_links_saves_time_between_distant_validators(rate):
-    means_ms = []
-    for version in (7, 8):
-        world = TimedWorld([[25] * 5] * 5, version)
+def test_waiting_for_links_saves_time_between_distant_validators(monkeypatch, rate):
+    def mean_wait_ms():
+        world = TimedWorld([[25] * 5] * 5)
         world.trade(1_500, RATE)
-        means_ms.append(mean(waits_ms(world, 8_000, rate)))
-    assert means_ms[1] < means_ms[0] - 5
+        return mean(waits_ms(world, 8_000, rate))
+
+    waiting_ms = mean_wait_ms()
+    unmeasured = property(lambda _: 0, lambda *_: None)  # the waits are parts of a usual round
+    monkeypatch.setattr(Patience, "usual_ms", unmeasured, raising=False)
+    assert waiting_ms < mean_wait_ms() - 5

@@ -12,12 +12,10 @@ from outcry.consensus import (
     Replica,
     Tick,
     Timing,
-    VersionInForce,
     decode_block,
 )
 from outcry.consensus.replica.tree import BlockTree
 from outcry.devnet.lab.simulation.agreement_node import NETWORK, START_MS, AgreementFleet
-from outcry.primitives.protocol_versions import RESPONSIVE_VERSION
 from tests.mutants.consensus.voting import commit_by_parents_alone
 
 ALL = {0, 1, 2, 3}
@@ -37,7 +35,6 @@ class Scripted:
         self.mail = []
         for index, replica in enumerate(self.replicas):
             self.carry_out(index, replica.resume({}, START_MS))
-            self.give(index, VersionInForce(RESPONSIVE_VERSION))
             self.give(index, EnvelopesSeen((ENVELOPE,)))
         self.deliver(ALL, Kind.LINK)
 

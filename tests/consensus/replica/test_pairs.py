@@ -1,23 +1,20 @@
-"""From version 6 on, envelopes wait less, and there are no more blocks a second than before."""
+"""Blocks come in pairs, so envelopes wait less, and keep their interval on average."""
 
 from itertools import pairwise
 
 import pytest
 
-from outcry.consensus import Kind, Observed, Received, Timing, VersionInForce, decode_block
+from outcry.consensus import Kind, Observed, Received, Timing, decode_block
 from outcry.consensus.late import LATE_ROUNDS_MAX
 from outcry.consensus.participation.duties import REPORT_BLOCKS_MAX
 from outcry.consensus.replica.pairs import Pairs
 from outcry.consensus.timing import BLOCK_INTERVAL_MS
-from outcry.primitives.protocol_versions import ADAPTIVE_VERSION
 from tests.consensus.test_sending import Watched, executed_everywhere, slowed, trade
 from tests.consensus.world import NETWORK
 
 
-def network(version=ADAPTIVE_VERSION, delay_ms=(2, 3), **words):
+def network(delay_ms=(2, 3), **words):
     world = Watched(4, delay_ms=delay_ms, **words)
-    for member in world.members:
-        world._later(0, member.index, VersionInForce(version))
     world.run_for(100)
     return world
 
@@ -35,13 +32,12 @@ def execute(world, ms):
     world.run_until(lambda: executed_everywhere(world, [name]), ms=ms)
 
 
-@pytest.mark.parametrize(("version", "count"), [(5, 3), (6, 2)])
-def test_a_late_report_of_a_lone_order_needs_no_third_block(version, count):
-    world = network(version)
+def test_a_late_report_of_a_lone_order_needs_no_third_block():
+    world = network()
     execute(world, 100)
     world.run_for(200)
     assert sum(len(link.items) for link in blocks(world)[0].links) == 3, "the fourth link was late"
-    assert len(proposed_ms(world)) == count
+    assert len(proposed_ms(world)) == 2
 
 
 @pytest.mark.parametrize("idle_blocks", [0, 1])
@@ -82,7 +78,7 @@ def test_under_load_an_envelope_waits_for_one_gap_at_most():
 
 @pytest.mark.parametrize("delay_ms", [(0, 1), (1, 8), (8, 13), (0, 25)])
 @pytest.mark.exhaustive
-def test_any_number_of_blocks_lasts_as_long_as_before_but_for_one_pair(delay_ms):
+def test_any_number_of_blocks_keeps_the_interval_but_for_one_pair(delay_ms):
     world = network(delay_ms=delay_ms)
     trade(world, 600)
     times = proposed_ms(world)
@@ -92,11 +88,10 @@ def test_any_number_of_blocks_lasts_as_long_as_before_but_for_one_pair(delay_ms)
             assert last_ms - first_ms >= (count - 2) * BLOCK_INTERVAL_MS
 
 
-@pytest.mark.parametrize(("version", "interval_ms"), [(5, BLOCK_INTERVAL_MS), (6, 40)])
-def test_version_5_and_a_longer_interval_keep_all_blocks_apart(version, interval_ms):
-    world = network(version, timing=Timing(block_interval_ms=interval_ms))
+def test_a_longer_interval_keeps_all_blocks_apart():
+    world = network(timing=Timing(block_interval_ms=40))
     trade(world, 200)
-    assert min(b - a for a, b in pairwise(proposed_ms(world))) >= interval_ms
+    assert min(b - a for a, b in pairwise(proposed_ms(world))) >= 40
 
 
 @pytest.mark.parametrize(("round_ms", "has_gap"), [(10, True), (30, False)])
@@ -111,7 +106,7 @@ def test_slow_rounds_leave_no_gap(round_ms, has_gap):
 @pytest.mark.parametrize("pauses_ms", [(0, 0, 0, 0), (0, 0, 0, 200), (0, 30, 200, 200)])
 @pytest.mark.parametrize("has_news", [True, False])
 def test_no_validator_misses_a_duty_whatever_its_pause(pauses_ms, has_news):
-    """No certificate overtakes its block here: that costs a vote under any version."""
+    """No certificate overtakes its block here: that would cost a vote."""
     world = slowed(network(delay_ms=(4, 7)), pauses_ms)
     world.members[3].reports_later = not has_news
     names = trade(world, 2_000)

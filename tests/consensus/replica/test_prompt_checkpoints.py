@@ -1,4 +1,4 @@
-"""From version 8 on, a checkpoint follows each block with envelopes, and costs no block."""
+"""A checkpoint follows each block with envelopes, and costs no block."""
 
 from collections import Counter
 
@@ -11,8 +11,8 @@ PROMPT_MS = 250
 CHECKPOINTS_PER_SECOND_MAX = 8
 
 
-def network(version=8):
-    return TimedWorld(distances("region", 4), version)
+def network():
+    return TimedWorld(distances("region", 4))
 
 
 def signed_heights(world, index=0):
@@ -34,13 +34,6 @@ def test_the_last_block_of_a_burst_is_signed_by_all():
     world.settle()
     assert last.signed_ms - last.final_ms < PROMPT_MS
     assert [signed_heights(world, index) for index in range(4)] == [[first.height, last.height]] * 4
-
-
-def test_version_7_signs_only_each_tenth_block():
-    world = network(7)
-    world.order()
-    world.settle()
-    assert signed_heights(world) == [10]
 
 
 @pytest.mark.long
@@ -65,13 +58,17 @@ def test_under_load_one_block_is_signed_between_two_regular_ones(pause_ms):
 
 
 @pytest.mark.long
-def test_the_network_rests_after_as_many_blocks_as_before():
-    worlds = network(7), network(8)
-    for world in worlds:
+def test_prompt_checkpoints_do_not_delay_a_rest(monkeypatch):
+    def resting_height():
+        world = network()
         world.trade(120, 100)
         world.run_for(12_000)
         assert world.replica(0).is_resting
-    assert worlds[0].replica(0).height == worlds[1].replica(0).height
+        return world.replica(0).height
+
+    height = resting_height()
+    monkeypatch.setattr(CheckpointSchedule, "see", lambda *_: None)  # only regular ones remain
+    assert resting_height() == height
 
 
 def test_a_node_that_starts_anywhere_chooses_alike_from_the_next_regular_checkpoint():

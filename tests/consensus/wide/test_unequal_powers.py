@@ -1,4 +1,4 @@
-"""From version 9 on, many tiny voters get no more than their power."""
+"""Many tiny voters get no more than their power."""
 
 import pytest
 
@@ -16,9 +16,9 @@ from outcry.devnet.lab.simulation.latency import TimedWorld, distances
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.sealing import open_sealed, seal
-from outcry.primitives.validator_set import Member, ValidatorSet, seed_under
+from outcry.primitives.validator_set import Member, ValidatorSet
 from tests.consensus.participation.test_prices import block
-from tests.consensus.world import NETWORK
+from tests.consensus.world import NETWORK, SET_SEED
 from tests.primitives.sealing.world import CONTEXT, boxes, make_group
 
 POWERS = (1_000,) * 47 + (190_600,) * 5
@@ -26,12 +26,12 @@ TINY, LARGE = range(47), range(47, 52)
 KEY = SigningKey(bytes(32))
 
 
-def tallies(version, name, *blocks):
-    """What the witness of a set that this version has elected counts for a duty."""
+def tallies(name, *blocks, seed=SET_SEED):
+    """What the witness of a set with this seed counts for a duty."""
     members = [
         Member(bytes([at]) * 20, at, KEY.public, one, 0, b"") for at, one in enumerate(POWERS)
     ]
-    witness = Witness.first(Committee.of(NETWORK, ValidatorSet(1, members, seed_under(version))))
+    witness = Witness.first(Committee.of(NETWORK, ValidatorSet(1, members, seed)))
     duty = next(one for one in witness._duties if one.name == name)
     for facts in blocks:
         duty.see(facts)
@@ -43,23 +43,23 @@ def shares(*said):
     return Facts(1, 1, 0, (), (), 0, 0, (), 0, said)
 
 
-@pytest.mark.parametrize(("version", "hits"), [(8, 0), (9, 1)])
-def test_the_medians_of_duties_go_by_power_from_version_9_on(version, hits):
+@pytest.mark.parametrize(("seed", "hits"), [(SET_SEED, 1), (bytes(32), 0)], ids=["marked", "old"])
+def test_the_medians_of_duties_go_by_power_in_a_set_that_ballots_elected(seed, hits):
     prices = block(0, dict.fromkeys(TINY, 5) | dict.fromkeys(LARGE, 1_000))
-    assert tallies(version, "oracle", prices, block(PRICES_ROUND_MS, {}))[51] == Tally(hits, 1)
+    assert tallies("oracle", prices, block(PRICES_ROUND_MS, {}), seed=seed)[51] == Tally(hits, 1)
     said = shares(*((at, 0, 1 << 51) for at in TINY), *((at, 1 << 51, 0) for at in LARGE))
-    assert tallies(version, "open", said)[51] == Tally(hits, 1)
+    assert tallies("open", said, seed=seed)[51] == Tally(hits, 1)
 
 
 def test_tiny_voters_cannot_invent_a_duty():
     prices = block(0, dict.fromkeys(TINY, 5))
-    assert tallies(9, "oracle", prices, block(PRICES_ROUND_MS, {}))[51] == Tally(0, 0)
-    assert tallies(9, "open", shares(*((at, 0, 1) for at in TINY)))[0] == Tally(0, 0)
+    assert tallies("oracle", prices, block(PRICES_ROUND_MS, {}))[51] == Tally(0, 0)
+    assert tallies("open", shares(*((at, 0, 1) for at in TINY)))[0] == Tally(0, 0)
 
 
 def test_tiny_voters_cannot_cover_for_one_that_withholds_shares():
     said = shares(*((at, 1 << 51, 0) for at in TINY), *((at, 0, 1 << 51) for at in LARGE))
-    assert tallies(9, "open", said)[51] == Tally(0, 1)
+    assert tallies("open", said)[51] == Tally(0, 1)
 
 
 def test_tiny_voters_cannot_make_a_clock_seem_wrong():
@@ -70,7 +70,7 @@ def test_tiny_voters_cannot_make_a_clock_seem_wrong():
 
 
 def test_tiny_voters_cannot_crowd_the_links_of_others_out_of_a_block():
-    committee = Committee(NETWORK, 1, [Validator(KEY.public, one) for one in POWERS], version=9)
+    committee = Committee(NETWORK, 1, [Validator(KEY.public, one) for one in POWERS])
     frontier = (ReportTip(0, FIRST_PREVIOUS, 0),) * len(POWERS)
     pool = LinkPool(committee, frontier)
     for place in (*TINY[:14], *LARGE):
@@ -117,7 +117,7 @@ def test_the_smallest_voters_open_a_seal_with_five_twelfths_of_the_power(powers)
     ids=["64 voters", "most are dead", "over a quarter is dead"],
 )
 def test_orders_become_final_and_get_a_checkpoint(powers, dead):
-    world = TimedWorld(distances("region", len(powers)), 9, powers=powers)
+    world = TimedWorld(distances("region", len(powers)), powers=powers)
     for place in dead:
         world.crash(place)
     orders = world.trade(50, 100)

@@ -1,4 +1,4 @@
-"""The largest messages of 64 voters fit their limits, and earlier versions keep the old ones."""
+"""The largest messages of 64 voters fit their limits, and old sets keep their smaller ones."""
 
 from dataclasses import replace as with_fields
 
@@ -14,7 +14,7 @@ from outcry.consensus.participation.remembered import CertifiedRecord, ReportsRe
 from outcry.consensus.replica.replica import TIMEOUT_BYTES_MAX
 from outcry.consensus.restart import Restart, RestartSignature, check_restart, restart_in
 from outcry.consensus.sequencer import BATCH_ITEMS_MAX
-from outcry.exchange.admission import check_actions, version_of
+from outcry.exchange.admission import check_actions
 from outcry.exchange.envelope import ENVELOPE_BYTES_MAX, SealedEnvelope
 from outcry.exchange.types.faults import InvalidGenesis
 from outcry.exchange.types.genesis import NO_VAULT, check_genesis, seats_max
@@ -41,7 +41,7 @@ from outcry.settlement.deploying.preparation import GUARDED_SIGNERS_MAX, SIGNERS
 from outcry.storage import blockstore
 from tests.consensus.test_bad_messages import give, proposal
 from tests.consensus.world import GENESIS_CID as CID
-from tests.consensus.world import NETWORK, World
+from tests.consensus.world import NETWORK, SET_SEED, World
 from tests.exchange.staking.staking_world import make_staking
 from tests.exchange.world import make_genesis
 from tests.primitives.sealing.world import make_group
@@ -56,7 +56,7 @@ TC = certificate.TimeoutCertificate(
 )
 NODE = bytes(validator_set.NODE_BYTES_MAX)
 MEMBERS = [Member(bytes([at]) * 20, at, bytes([at]) * 32, 2**48, BIG, NODE) for at in PLACES]
-SET = ValidatorSet(BIG, MEMBERS, validator_set.seed_under(9), BIG)
+SET = ValidatorSet(BIG, MEMBERS, SET_SEED, BIG)
 
 
 def fits(value, bytes_max, shape=None):
@@ -164,21 +164,21 @@ def test_stored_masks_hold_the_64th_place(record):
     assert fits(record, 200)
 
 
-@pytest.mark.parametrize(("boxes", "version"), [(32, 5), (33, 9), (64, 9)])
-def test_a_watch_key_for_more_than_32_voters_needs_version_9(boxes, version):
-    actions = [HandKey(HASH, NOTHING_SEALED, [(bytes(20), NOTHING_SEALED)] * boxes)]
-    check_actions(actions)
-    assert version_of(actions) == version
+def test_a_watch_key_can_be_handed_to_64_voters():
+    wire = codec.encode(HandKey(HASH, NOTHING_SEALED, [(bytes(20), NOTHING_SEALED)] * 64))
+    action = codec.decode(HandKey, wire, bytes_max=ENVELOPE_BYTES_MAX)
+    check_actions([action])
+    assert len(action.boxes) == 64
 
 
-def test_a_set_of_version_8_has_no_33rd_place():
-    found = ValidatorSet(1, [MEMBERS[32]], validator_set.seed_under(8))
+def test_a_set_that_no_ballots_elected_has_no_33rd_place():
+    found = ValidatorSet(1, [MEMBERS[32]], validator_set.RESPONSIVE_MARK.ljust(32))
     with pytest.raises(validator_set.BadValidatorSet, match="32 places"):
         validator_set.decode_validator_set(codec.encode(found))
 
 
-def test_a_committee_of_an_earlier_version_refuses_what_released_nodes_refuse():
-    world = World(4)
+def test_a_committee_that_no_ballots_elected_keeps_its_smaller_limits():
+    world = World(4, mark=b"")
     world.run_for(2_000)
     with pytest.raises(BadBlock, match="at most 4096 bytes"):
         give(world, Kind.PROPOSAL, proposal(world, seed=bytes(4_097)).wire)

@@ -2,7 +2,6 @@
 
 import pytest
 
-from outcry.node.upgrade.versions import KNOWN
 from tests.devnet.lab.simulation.test_full_node import Cluster
 
 VOTERS = 34
@@ -10,7 +9,7 @@ VOTERS = 34
 
 @pytest.mark.full
 def test_whole_nodes_agree_on_a_set_of_more_than_32_voters():
-    cluster = Cluster(VOTERS, version=9, known=KNOWN, staking=True, epoch_ms=400)
+    cluster = Cluster(VOTERS, staking=True, epoch_ms=400)
     first, *_, last = cluster.nodes
     cluster.run_until(lambda: first.replica.committee.set.since > 1, ms=3_000)
     last.stop()

@@ -30,7 +30,7 @@ from outcry.primitives import codec
 from outcry.primitives.faults import LocalFault
 from outcry.primitives.hashing import digest
 from tests.consensus.sets import POLL_MS, SetWorld
-from tests.consensus.world import GENESIS_CID, NETWORK, START_MS
+from tests.consensus.world import GENESIS_CID, NETWORK, SET_SEED, START_MS
 from tests.mutants.engines import BySeed, Finding
 
 EPOCH_MS = 700
@@ -127,7 +127,7 @@ class _Sets(SetWorld):
     ) -> None:
         if self.genesis.committee.set is None:
             self.keys = [StandInKey(bytes([number + 1]) * 32) for number in range(len(self.keys))]
-            first = consensus.ValidatorSet(1, self.plan(self.keys, 1))
+            first = consensus.ValidatorSet(1, self.plan(self.keys, 1), SET_SEED)
             committee = consensus.Committee.of(NETWORK, first, verify=verify)
             self.genesis = consensus.Genesis(
                 GENESIS_CID, START_MS, committee, self.genesis.epoch_ms

@@ -78,7 +78,7 @@ def keep_old_keys() -> AbstractContextManager[None]:
             members.append(
                 Member(item.operator, item.place, key, item.power, item.since, item.node)
             )
-        return following(self, ValidatorSet(set_.epoch, members))
+        return following(self, ValidatorSet(set_.epoch, members, set_.seed))
 
     return patched((Committee, "next", next_with_old_keys))
 

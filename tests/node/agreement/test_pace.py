@@ -17,8 +17,9 @@ LEAST, MOST = BUSY_PERCENT_MIN / 100, BUSY_PERCENT_MAX / 100
 
 
 def pauses(*stretches):
-    """The pause after each of (seconds, the share of them in which the loop works)."""
-    clock, pace, found = MockClock(), Pace(), []
+    """The pause after each of (seconds, the share of them in which the loop works), in a loop
+    that shares its core."""
+    clock, pace, found = MockClock(), Pace(lambda: 0.0), []
 
     async def live():
         with pace.measuring():
@@ -58,16 +59,16 @@ async def test_a_busy_loop_pauses_less_the_more_of_a_core_it_has(
 ):
     pace = Pace(lambda: running_share * trio.current_time())
     with pace.measuring():
-        assert pace.adaptive_pause_ms() == 0
+        assert pace.pause_ms() == 0
         mock_clock.jump(10)
-        assert pace.adaptive_pause_ms() == expected_ms
+        assert pace.pause_ms() == expected_ms
 
 
 @pytest.mark.long
 async def test_a_loop_that_never_sleeps_is_busy_and_one_that_sleeps_is_not():
     pace = Pace()
     with pace.measuring(), trio.fail_after(60):
-        while pace.pause_ms() < PAUSE_MS_MAX:
+        while pace.pause_ms() < OWN_CORE_PAUSE_MS_MAX:
             await trio.lowlevel.checkpoint()
         while pace.pause_ms():
             await trio.sleep(0.2)

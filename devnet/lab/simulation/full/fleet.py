@@ -12,8 +12,6 @@ import random
 from collections.abc import Callable, Sequence
 from functools import cache
 
-from msgspec import structs
-
 from outcry.consensus import Committee, Genesis, Signer, Timing, Validator
 from outcry.devnet.lab.simulation.full.files import OpenJournal, empty_image, open_journal
 from outcry.devnet.lab.simulation.full.node import FullGenesis, FullNode
@@ -23,12 +21,14 @@ from outcry.exchange import envelope_id
 from outcry.exchange.envelope import Scope, sign_authorization, sign_envelope
 from outcry.exchange.money.inbox import deposited
 from outcry.exchange.money.system_accounts import reserve_address
+from outcry.exchange.money.withdrawals import dust_units
 from outcry.exchange.types import actions, genesis
 from outcry.exchange.types.network import NetworkGenesis, TokenContract, ValidatorGenesis
-from outcry.node.upgrade.versions import KNOWN
 from outcry.primitives import ed25519
+from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.primitives.hashing import digest
 from outcry.primitives.ipfs.cid import cid_of
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.primitives.secp256k1 import EvmKey
 from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX
 
@@ -44,9 +44,7 @@ STAKE_STEP_UNITS = 10_000_000  # each operator has so much more than the one bef
 UNBONDING_EPOCHS = 2
 RESERVE_UNITS = 500_000_000  # what is emitted as rewards comes from here
 _KEY_DOMAIN = "outcry/simulated-key/1"
-_TOKENS = 2
-# Up to version 2: announcing one more changes the bytes of links, and so the course of every seed.
-SIMULATED = KNOWN[:1]
+_TOKENS = genesis.Token("XOM", 8), genesis.Token("USD", 6)
 
 
 class _Traders:
@@ -63,7 +61,7 @@ class _Traders:
         return [
             (owner.address, token, DEPOSIT_UNITS)
             for owner in self._owners
-            for token in range(_TOKENS)
+            for token in range(len(_TOKENS))
         ]
 
     def envelope(self, number: int) -> tuple[bytes, bytes]:
@@ -108,8 +106,6 @@ class FullFleet:
     `epoch_ms` is the length of an epoch, 0 for a single one. `journal` opens vote journals.
     With `templates` off, first starts make their files themselves. With `staking` the genesis has
     stakes, which deposits bring, and the set of validators changes by what each of them does.
-    `known` are the rules of versions 2, 3 and so on that all programs know at first, and the
-    network begins with `version`.
     """
 
     def __init__(
@@ -124,11 +120,9 @@ class FullFleet:
         journal: OpenJournal = open_journal,
         templates: bool = True,
         staking: bool = False,
-        known: Sequence[bytes] = SIMULATED,
-        version: int = 1,
     ) -> None:
         verify = ed25519.verify if signatures == "ed25519" else stand_in_verify
-        self._common = _common(tuple(powers), signatures, staking, version)
+        self._common = _common(tuple(powers), signatures, staking)
         self.keys: list[Signer] = self._common.keys
         network = self._common.network
         first, name = network.first_set(), network.network_id()
@@ -138,16 +132,13 @@ class FullFleet:
             members = [
                 Validator(key.public, power) for key, power in zip(self.keys, powers, strict=True)
             ]
-            committee = Committee(
-                name, 1, members, verify=verify, schedule=schedule, version=version
-            )
+            committee = Committee(name, 1, members, verify=verify, schedule=schedule)
         self.genesis = Genesis(self._common.cid, START_MS, committee, epoch_ms)
         self.full_genesis = FullGenesis(self.genesis, network, self._common.deposits)
         self._seed = seed
         self._timing = timing or Timing()
         self._journal = journal
         self._templates = templates
-        self._known = known
 
     def node(self, index: int) -> FullNode:
         image = self._common.image(index) if self._templates else None
@@ -159,7 +150,6 @@ class FullFleet:
             random.Random(f"disk/{self._seed}/{index}"),
             image=image,
             journal=self._journal,
-            known=self._known,
         )
 
     def envelope(self, number: int) -> tuple[bytes, bytes]:
@@ -172,13 +162,13 @@ class FullFleet:
 class _Common:
     """The parts that all fleets of the same validators share, made once."""
 
-    def __init__(self, powers: Sequence[int], signatures: str, staking: bool, version: int) -> None:
+    def __init__(self, powers: Sequence[int], signatures: str, staking: bool) -> None:
         make: Callable[[bytes], Signer] = StandInKey
         if signatures == "ed25519":
             make = ed25519.SigningKey
         self.keys = [make(_secret("consensus", index)) for index in range(len(powers))]
         stakes = _staking(len(powers)) if staking else None
-        self.network = _network(self.keys, powers, stakes, version)
+        self.network = _network(self.keys, powers, stakes)
         self.cid = cid_of(self.network.block())
         self.traders = _Traders(self.network)
         self.deposits = deposited([*_stakes(self.network), *self.traders.deposits()])
@@ -193,8 +183,8 @@ class _Common:
 
 
 @cache
-def _common(powers: tuple[int, ...], signatures: str, staking: bool, version: int) -> _Common:
-    return _Common(powers, signatures, staking, version)
+def _common(powers: tuple[int, ...], signatures: str, staking: bool) -> _Common:
+    return _Common(powers, signatures, staking)
 
 
 def _staking(count: int) -> genesis.StakingGenesis:
@@ -230,7 +220,6 @@ def _network(
     keys: Sequence[Signer],
     powers: Sequence[int],
     staking: genesis.StakingGenesis | None,
-    version: int,
 ) -> NetworkGenesis:
     """A genesis whose keys beside those of consensus belong to nobody: nothing here uses them."""
     validators = [
@@ -247,14 +236,17 @@ def _network(
         for index, (key, power) in enumerate(zip(keys, powers, strict=True))
     ]
     market = genesis.Market("XOM-USD", 0, 1, 10, 1, 1_000, 2_000)
-    tokens = [genesis.Token("XOM", 8), genesis.Token("USD", 6)]
     exchange = genesis.ExchangeGenesis(
-        1, tokens, [market], b"\x0f" * 20, list(powers), ROLLUP_INTERVAL_MS, staking
+        chain_id=1,
+        tokens=list(_TOKENS),
+        markets=[market],
+        fee_account=b"\x0f" * 20,
+        powers=list(powers),
+        rollup_interval_ms=ROLLUP_INTERVAL_MS,
+        staking=staking,
+        vault_version=GUARDED_VERSION,
     )
-    if len(powers) > genesis.seats_max(exchange):
-        chain_id = min(genesis.DEVELOPMENT_CHAINS)
-        exchange = structs.replace(exchange, chain_id=chain_id, vault_version=genesis.NO_VAULT)
-    contracts = [TokenContract(bytes([number + 2]) * 20, 1) for number in range(_TOKENS)]
+    contracts = [TokenContract(bytes([number + 2]) * 20, 1) for number in range(len(_TOKENS))]
     return NetworkGenesis(
         name="sim",
         time_ms=START_MS,
@@ -264,14 +256,15 @@ def _network(
         vault=b"\x01" * 20,
         vault_block=0,
         contracts=contracts,
-        version=version,
+        version=PROTOCOL_VERSION,
     )
 
 
 def _action(number: int, owner: bytes) -> actions.Action:
     """Orders around one price that often match, now and then a cancellation or a withdrawal."""
     if number % 13 == 12:
-        return actions.Withdraw(number % _TOKENS, 1 + number, owner)
+        token = number % len(_TOKENS)
+        return actions.Withdraw(token, dust_units(_TOKENS[token]) + number, owner)
     if number % 9 == 8:
         return actions.CancelAll(None)
     side = actions.Side.BUY if (number // TRADERS + number) % 2 else actions.Side.SELL

@@ -146,9 +146,7 @@ class FullNode:
 
     def _exchange(self) -> Exchange:
         network = self._genesis.network
-        return Exchange(
-            network.exchange, network.network_id(), network.validators, network.vault, version=1
-        )
+        return Exchange(network.exchange, network.network_id(), network.validators, network.vault)
 
     def _replay(self, process: FullProcess) -> None:
         """Execute what storage holds; the history begins anew from it."""
@@ -385,7 +383,6 @@ class FullNode:
             self.post(consensus.SetComputed(done.next_set))
         if process.announced != block.epoch:
             process.announced = block.epoch
-            self.post(consensus.VersionInForce(self._execution.upgrades.version))
             self.post(
                 consensus.Announced(block.epoch, self._execution.upgrades.announcement(self.known))
             )

@@ -39,7 +39,6 @@ from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.faults import LocalFault
 from outcry.primitives.hashing import digest
 from outcry.primitives.ipfs.cid import cid_of
-from outcry.primitives.protocol_versions import ADAPTIVE_VERSION
 
 HEALED_ROUNDS_MAX = 24  # connected rounds after the script until all have committed: E915
 EVENTS_ITEMS_MAX = 20_000  # a scenario that needs more events does not end: E915
@@ -93,14 +92,9 @@ class Case:
     envelopes: bool = False
 
     @property
-    def is_adaptive(self) -> bool:
-        """Whether blocks come in pairs: in half of the cases that have anything to order."""
-        return self.envelopes and self.index % 2 == 1
-
-    @property
     def due_ms(self) -> int | None:
         """What execution says: every other case with envelopes rests whenever it can."""
-        return NEVER if self.is_adaptive else None
+        return NEVER if self.envelopes and self.index % 2 == 1 else None
 
 
 @dataclass(frozen=True, slots=True)
@@ -196,10 +190,6 @@ class TwinsWorld:
                 begun = consensus.Executed(0, bytes(32), False, self.case.due_ms)
                 self._queue.append(_Arrival(member.slot, begun))
             self._distinguish(member)
-            if self.case.is_adaptive:
-                self._queue.append(
-                    _Arrival(member.slot, consensus.VersionInForce(ADAPTIVE_VERSION))
-                )
         if self.case.envelopes:
             self._submit()
         violations = self._checks.violations

@@ -3,7 +3,6 @@
 import pytest
 
 from outcry.consensus import Priced
-from outcry.node.upgrade.versions import KNOWN
 from outcry.primitives import codec
 from outcry.primitives.prices import Price, PriceReport
 from tests.devnet.lab.simulation.test_full_node import Cluster
@@ -21,9 +20,9 @@ def report(cluster, ticks_by_index, ms):
 
 
 @pytest.mark.long
-def test_after_an_upgrade_reports_make_the_same_index_everywhere_also_after_a_restart():
-    cluster = Cluster(5, epoch_ms=EPOCH_MS, staking=True, known=KNOWN)
-    cluster.run_until(lambda: all(node.exchange.perpetuals for node in cluster.nodes))
+def test_reports_make_the_same_index_everywhere_also_after_a_restart():
+    cluster = Cluster(5, epoch_ms=EPOCH_MS, staking=True)
+    cluster.run_until(lambda: min(cluster.heights()) > 0)
     said = {0: 600_000, 1: 600_010, 2: 600_020, 3: 600_000_000}
     report(cluster, said, ms=1_600)
     cluster.nodes[0].stop()

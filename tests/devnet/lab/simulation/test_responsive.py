@@ -1,16 +1,15 @@
-"""Whole nodes take up the leaders and checkpoints of version 8 together."""
+"""Whole nodes sign prompt checkpoints, and agree on the penalties of absent leaders."""
 
 import pytest
 
 from outcry.devnet.lab.simulation.full.fleet import TRADERS
-from outcry.node.upgrade.versions import KNOWN
 from tests.devnet.lab.simulation.test_full_node import Cluster
 
 pytestmark = pytest.mark.long
 
 
 def test_execution_asks_for_a_checkpoint_of_a_lone_envelope():
-    cluster = Cluster(version=8, known=KNOWN)
+    cluster = Cluster()
     cluster.fund()
     for number in range(TRADERS, TRADERS + 3):
         cluster.trade(number, number + 1)
@@ -22,12 +21,10 @@ def test_execution_asks_for_a_checkpoint_of_a_lone_envelope():
     assert all(at - height <= 3 for at, height in zip(covering, heights, strict=True))
 
 
-def test_the_first_set_that_version_8_elects_keeps_an_absent_leader_out():
-    cluster = Cluster(5, version=7, known=KNOWN, staking=True, epoch_ms=1_000)
+def test_an_absent_leader_is_kept_out_also_by_a_node_that_restarts():
+    cluster = Cluster(5, staking=True, epoch_ms=1_000)
     first, restarted, *_, absent = cluster.nodes
-    cluster.run_until(lambda: first.exchange.version == 8)
-    assert not first.replica.committee.set.is_responsive
-    cluster.run_until(lambda: first.replica.committee.set.is_responsive)
+    cluster.run_until(lambda: first.replica.committee.set.since > 1)
     absent.stop()
     cluster.run_until(lambda: first.replica.statistics().passed_over == (absent.index,))
     restarted.stop()

@@ -10,13 +10,16 @@ from outcry.consensus import Broadcast, Kind
 from outcry.devnet.lab.simulation.full.fleet import TRADERS
 from outcry.devnet.lab.simulation.node import ProcessEnded
 from outcry.exchange import Exchange
+from outcry.node.upgrade.versions import KNOWN
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from tests.devnet.lab.simulation.test_full_node import Cluster
 
 pytestmark = pytest.mark.long
 
 EPOCH_MS = 600
 LONG_EPOCH_MS = 1_400  # a shorter one has too few blocks to jail anybody
-TWO, THREE = b"\x02" * 32, b"\x03" * 32
+NEXT, AFTER_NEXT = PROTOCOL_VERSION + 1, PROTOCOL_VERSION + 2
+TWO, THREE = b"\x02" * 32, b"\x03" * 32  # the digests of their rules
 SIGNED = {int(Kind.VOTE), int(Kind.TIMEOUT), int(Kind.LINK), int(Kind.CHECKPOINT)}
 
 
@@ -25,7 +28,7 @@ class Upgraded(Cluster):
 
     def __init__(self, count=5, epoch_ms=EPOCH_MS, **options):
         self.ended, self.spoke_in = {}, defaultdict(int)
-        super().__init__(count, epoch_ms=epoch_ms, known=(), **options)
+        super().__init__(count, epoch_ms=epoch_ms, **options)
 
     def run_for(self, ms):
         for _ in range(ms // 50):
@@ -47,7 +50,7 @@ class Upgraded(Cluster):
         node = self.nodes[index]
         if node.replica is not None:
             node.stop()
-        node.known = known
+        node.known = (*KNOWN, *known)
         self.ended.pop(index, None)
         self.restart(node)
 
@@ -66,7 +69,7 @@ def versions(monkeypatch):
 
     def noted(self, block):
         found[block.height].add(block.version)
-        return apply(self, replace(block, version=1))
+        return apply(self, replace(block, version=PROTOCOL_VERSION))
 
     monkeypatch.setattr(Exchange, "apply", noted)
     return found
@@ -80,29 +83,29 @@ def test_validators_are_upgraded_one_by_one_and_none_executes_by_other_rules(ver
         cluster.upgrade(index, TWO)
         cluster.trade(TRADERS * index, TRADERS * (index + 1), to=index)
         cluster.run_for(250)
-    cluster.run_until(lambda: cluster.upgrades().version == 2)
+    cluster.run_until(lambda: cluster.upgrades().version == NEXT)
     cluster.run_until(lambda: cluster.executed() == 5 * TRADERS)
     cluster.assert_equal()
     assert cluster.ended == {}
     assert all(len(used) == 1 for used in versions.values())
     used = [versions[height].copy().pop() for height in sorted(versions)]
     assert used == sorted(used)
-    assert set(used) == {1, 2}
+    assert set(used) == {PROTOCOL_VERSION, NEXT}
 
 
 def test_who_is_late_stops_before_the_version_and_goes_on_once_upgraded(versions):
     cluster = Upgraded()
     for index in range(4):
         cluster.upgrade(index, TWO)
-    cluster.run_until(lambda: cluster.upgrades().version == 2)
+    cluster.run_until(lambda: cluster.upgrades().version == NEXT)
     start = cluster.upgrades().starts[0].epoch
     cluster.run_until(lambda: 4 in cluster.ended)
     assert "E438" in cluster.ended[4]
-    assert "install a release that knows version 2" in cluster.ended[4]
+    assert f"install a release that knows version {NEXT}" in cluster.ended[4]
     assert cluster.spoke_in[4] == start - 1
     late, others = cluster.nodes[4], cluster.nodes[:4]
-    assert versions[late.height] == {1}
-    assert versions[late.height + 1] == {2}
+    assert versions[late.height] == {PROTOCOL_VERSION}
+    assert versions[late.height + 1] == {NEXT}
     height = max(node.height for node in others)
     cluster.upgrade(4, TWO)
     cluster.run_until(lambda: late.height > height and cluster.spoke_in[4] > start)
@@ -125,9 +128,9 @@ def test_a_network_goes_through_several_versions_at_once(versions):
     cluster = Upgraded()
     for index in range(5):
         cluster.upgrade(index, TWO, THREE)
-    cluster.run_until(lambda: cluster.upgrades().version == 3)
+    cluster.run_until(lambda: cluster.upgrades().version == AFTER_NEXT)
     cluster.run_for(200)
-    assert set.union(*versions.values()) == {1, 2, 3}
+    assert set.union(*versions.values()) == {PROTOCOL_VERSION, NEXT, AFTER_NEXT}
     assert all(len(used) == 1 for used in versions.values())
 
 
@@ -146,7 +149,7 @@ def test_who_stopped_for_lack_of_an_upgrade_is_jailed_but_keeps_its_stake(is_upg
     cluster = Upgraded(staking=True, epoch_ms=LONG_EPOCH_MS)
     for index in range(5):
         cluster.upgrade(index, *[TWO] * (index < 4 or is_upgraded))
-    cluster.run_until(lambda: cluster.upgrades().version == 2)
+    cluster.run_until(lambda: cluster.upgrades().version == NEXT)
     if is_upgraded:
         cluster.nodes[4].crash()
     staking = cluster.nodes[0].exchange.staking
