@@ -4,7 +4,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli.account_names import bare, check_who, receiver_of, shown_account
+from outcry.cli.account_names import check_who, receiver_of, shown_account
 from outcry.cli.connect import ask, open_trader, send
 from outcry.cli.option_groups import App, OwnerOptions, OwnerSendOptions, SendOptions, TraderOptions
 from outcry.cli.options import (
@@ -15,6 +15,7 @@ from outcry.cli.options import (
     ShownArgument,
     TokenArgument,
     YesOption,
+    bare,
     is_number,
 )
 from outcry.cli.other_balances import (

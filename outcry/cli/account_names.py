@@ -1,33 +1,17 @@
 """Accounts by name or address, in every command that takes one."""
 
-import re
 import sys
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from outcry.cli.options import bare, is_name, is_number
 from outcry.cli.output import confirm, progress_paused, say
-from outcry.primitives.text.human_text import harmless
+from outcry.cli.wallet.opening import open_wallet, opened_wallet, warn_by_node
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
     from outcry.client import Viewer
-
-_NAME = re.compile(r"@?([a-z][a-z0-9_]{2,19})")  # the exchange allows no others
-
-
-def is_name(who: str) -> bool:
-    """Whether this has the form of a name; `alice` and `@alice` are the same."""
-    return _NAME.fullmatch(bare(who)) is not None
-
-
-def bare(who: str) -> str:
-    """An account without what copying has added; for an `account_name`, its number."""
-    who = harmless(who).strip()
-    if who.lower().removeprefix("the ") == "main account":
-        return "0"
-    found = re.fullmatch(r"(?:subaccount|your account) (\d+)", who.lower())
-    return found[1] if found else who
 
 
 def check_who(who: str) -> None:
@@ -52,7 +36,6 @@ async def address_of(viewer: "Viewer", who: str) -> bytes:
     If the opened wallet knows the name as another account's, the user is asked.
     Errors: those of `names.account_of`; Abort.
     """
-    from outcry.cli.connect import opened_wallet
     from outcry.client import NameChanged
 
     name, wallet = bare(who).removeprefix("@"), opened_wallet()
@@ -90,9 +73,6 @@ def shown_account(
 
     Errors: those of `open_wallet`, if it has to be opened; `InvalidKey`.
     """
-    from outcry.cli.connect import open_wallet, warn_by_node
-    from outcry.cli.options import is_number
-
     wanted = who or ("" if is_number(account) else account)
     if wanted:
         check_who(wanted)

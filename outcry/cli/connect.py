@@ -1,4 +1,4 @@
-"""Opens a wallet and connects a client from a command's options, and warns of deadlines."""
+"""Connects a client from a command's options, and sends its actions."""
 
 import sys
 import time
@@ -19,7 +19,6 @@ from outcry.cli.options import (
     known_chain,
     known_network,
     known_vault,
-    wallet_passphrase,
 )
 from outcry.cli.output import (
     WARNINGS,
@@ -32,8 +31,8 @@ from outcry.cli.output import (
     say,
     warn,
 )
+from outcry.cli.wallet.opening import open_wallet, opened_wallet, warn_by_node
 from outcry.cli.wallet.payments import is_paying, note_payments
-from outcry.features.parts.cli import CliPart
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
@@ -46,71 +45,6 @@ T = TypeVar("T")
 
 UNREACHABLE_S_MAX = 600  # a command that waits gives up if no node answers for so long
 RECONNECT_PAUSE_S = 1.0
-
-_UNCHECKED: "list[Wallet]" = []  # the opened wallet, until its warnings are printed
-_OPENED: "list[Wallet]" = []  # the opened wallet, whose pins hold for viewers, too
-_ALLOWS_UNRECORDED = [False]
-
-
-def open_wallet(path: Path) -> "Wallet":
-    """The wallet in a keystore file; asks for the passphrase if the environment has none.
-
-    Errors: `KeystoreUnreadable`, `WrongPassphrase`, `WalletInvalid`.
-    """
-    from outcry.client import Wallet, WalletInvalid
-
-    if not path.exists():
-        raise WalletInvalid(f"there is no wallet at {path}; create one with: outcry wallet new")
-    given = wallet_passphrase()
-    with progress("opening the wallet"):
-        wallet = Wallet.load(path, given, allow_unrecorded=allows_unrecorded())
-    check_later(wallet)
-    _OPENED[:] = [wallet]
-    return wallet
-
-
-def allow_unrecorded(*, is_allowed: bool) -> None:
-    """Set whether this command pays even if its record is damaged or cannot be written."""
-    _ALLOWS_UNRECORDED[0] = is_allowed
-    if is_allowed:
-        say("warning: with --allow-unrecorded, a repeated command may pay twice")
-
-
-def allows_unrecorded() -> bool:
-    """Whether `--allow-unrecorded` was given."""
-    return _ALLOWS_UNRECORDED[0]
-
-
-def check_later(wallet: "Wallet | None") -> None:
-    """Have this command warn of a wallet's deadlines, or of none."""
-    _UNCHECKED[:] = [wallet] if wallet else []
-
-
-def opened_wallet() -> "Wallet | None":
-    """The wallet that this command has opened, if any."""
-    return _OPENED[0] if _OPENED else None
-
-
-async def warn_by_node(viewer: "Viewer") -> None:
-    """Print the warnings about the opened wallet, unless that was done.
-
-    This names its account to the node. In a private payment that would reveal the payer, so only
-    commands that name the account anyway call it.
-    """
-    if _UNCHECKED:
-        wallet = _UNCHECKED.pop()
-        finders = CliPart.gather(lambda part: part.node_warnings)
-        warn([line for find in finders for line in await find(viewer, wallet)])
-
-
-def warn_at_end() -> None:
-    """Print the warnings in the opened wallet's files, unless a node was asked."""
-    if _UNCHECKED:
-        wallet = _UNCHECKED.pop()
-        finders = CliPart.gather(lambda part: part.stored_warnings)
-        warn([line for find in finders for line in find(wallet)])
-    WARNINGS.clear()
-    _OPENED.clear()
 
 
 def whose(address: str | None, account: str, wallet: Path) -> tuple[bytes, int]:

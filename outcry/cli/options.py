@@ -11,12 +11,14 @@ from typing import Annotated
 
 import typer
 
-from outcry.cli.account_names import bare, is_name
 from outcry.cli.output import say
 from outcry.client.markets.words import market_symbol
 from outcry.node.passphrase import PASSPHRASE_VARIABLE, given_passphrase
+from outcry.primitives.text.human_text import harmless
 from outcry.primitives.text.numerals import ungrouped
 from outcry.primitives.text.times import read_time
+
+_NAME = re.compile(r"@?([a-z][a-z0-9_]{2,19})")  # the exchange allows no others
 
 ENDPOINTS_ITEMS_MAX = 32  # more in --node: wrong use
 CHAIN_ENDPOINTS_ITEMS_MAX = 16  # more in --evm: wrong use; as in the SDK and in settlement
@@ -172,6 +174,20 @@ def _checked_account(text: str) -> str:
             "an address or a name"
         )
     return text
+
+
+def is_name(who: str) -> bool:
+    """Whether this has the form of a name; `alice` and `@alice` are the same."""
+    return _NAME.fullmatch(bare(who)) is not None
+
+
+def bare(who: str) -> str:
+    """An account without what copying has added; for an `account_name`, its number."""
+    who = harmless(who).strip()
+    if who.lower().removeprefix("the ") == "main account":
+        return "0"
+    found = re.fullmatch(r"(?:subaccount|your account) (\d+)", who.lower())
+    return found[1] if found else who
 
 
 def is_number(account: str) -> bool:

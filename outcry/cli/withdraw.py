@@ -14,7 +14,6 @@ from outcry.cli.connect import (
     finish,
     money_may_be_left,
     open_trader,
-    open_wallet,
     say_done,
     sending_may_end,
 )
@@ -22,6 +21,7 @@ from outcry.cli.option_groups import App
 from outcry.cli.options import AmountArgument, EvmOption
 from outcry.cli.output import instant, print_json, progress
 from outcry.cli.wallet.everything import withdraw_everything
+from outcry.cli.wallet.opening import open_wallet
 from outcry.cli.wallet.other_chains import check_for_vault, swap_with_chain
 from outcry.cli.wallet.payments import payment
 from outcry.cli.wallet.transfer_options import ChainTransfer, TransferOptions

@@ -8,8 +8,7 @@ from decimal import Decimal
 import pytest
 from typer import BadParameter
 
-from outcry.cli.account_names import bare
-from outcry.cli.options import days_in, leading_span, lifetime_in, moment, span
+from outcry.cli.options import bare, days_in, leading_span, lifetime_in, moment, span
 from outcry.cli.output import instant
 from outcry.client import Wallet
 from outcry.client.amounts import number, ppm_or_zero

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli.chat import group
-from outcry.cli.connect import as_viewer, open_wallet
+from outcry.cli.connect import as_viewer
 from outcry.cli.option_groups import App, OwnerOptions, QueryOptions, TraderOptions
 from outcry.cli.options import (
     MAIN_ACCOUNT,
@@ -21,6 +21,7 @@ from outcry.cli.options import (
     span,
 )
 from outcry.cli.output import check_target, print_json, print_json_line
+from outcry.cli.wallet.opening import open_wallet
 from outcry.primitives.text.wording import quoted
 
 if TYPE_CHECKING:
@@ -67,7 +68,7 @@ def join(
 
     Without a wallet, you can only read.
     """
-    from outcry.cli.chat.terminal.commands import COMMANDS
+    from outcry.cli.chat.terminal.commands import COMMANDS, Commands
     from outcry.cli.chat.terminal.rooms import check_room, is_private, open_room
     from outcry.cli.chat.terminal.screen import Screen
     from outcry.cli.chat.terminal.session import Session
@@ -93,7 +94,7 @@ def join(
             )
             screen = Screen(session.below, COMMANDS)
             with screen.shared():
-                await session.run(screen)
+                await session.run(screen, Commands(session).obey)
 
     run(work)
 

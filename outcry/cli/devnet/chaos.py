@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli.devnet.cluster import DirectoryOption, JsonFileOption
+from outcry.cli.devnet.cluster import DirectoryOption, JsonFileOption, stopped_unless
 from outcry.cli.output import check_folder, check_target, print_table, write_json
 from outcry.cli.running import run
 
@@ -92,7 +92,6 @@ def chaos(
 
 def _carry_out(plan: "ChaosPlan", validators: int, directory: Path, json_file: Path | None) -> None:
     """Run a plan on the network in `directory`, or on a new one, and report the results."""
-    from outcry.cli.devnet.commands import _stopped_unless
     from outcry.cli.output import say
     from outcry.devnet.cluster import Cluster
     from outcry.devnet.lab.chaos import run_chaos
@@ -104,7 +103,7 @@ def _carry_out(plan: "ChaosPlan", validators: int, directory: Path, json_file: P
         say(f"using the network in {directory}")
         cluster.down()
     started = time.monotonic()
-    with _stopped_unless(cluster, keep=taken_over):
+    with stopped_unless(cluster, keep=taken_over):
         report = run_chaos(cluster, Plan(validators, 0, 4), plan, say, run)
         write_json(json_file, report)
         if taken_over:

@@ -1,5 +1,7 @@
 """Options and helpers that the `outcry devnet` commands share."""
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from shlex import quote
 from typing import TYPE_CHECKING, Annotated
@@ -7,6 +9,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli.output import say
+from outcry.cli.running import sigterm_interrupts
 
 if TYPE_CHECKING:
     from outcry.devnet.cluster import Cluster
@@ -44,3 +47,12 @@ def running_cluster(directory: Path) -> "Cluster":
             f"network with: outcry devnet up --dir {quote(str(directory))}"
         )
     return cluster
+
+
+@contextmanager
+def stopped_unless(cluster: "Cluster", *, keep: bool) -> Iterator[None]:
+    """Stop the cluster when the block ends, also by SIGTERM; with `keep`, only if it fails."""
+    with sigterm_interrupts(), cluster:
+        yield
+        if keep:
+            cluster.release()

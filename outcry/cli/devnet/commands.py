@@ -3,8 +3,7 @@
 import shlex
 import shutil
 import time
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 from shlex import quote
@@ -20,6 +19,7 @@ from outcry.cli.devnet.cluster import (
     DirectoryOption,
     JsonFileOption,
     running_cluster,
+    stopped_unless,
 )
 from outcry.cli.devnet.demo_tables import show_demo
 from outcry.cli.devnet.faucet import faucet
@@ -30,7 +30,7 @@ from outcry.cli.devnet.membership import join, leave, release, rotate, start, st
 from outcry.cli.devnet.simulation import EXAMPLES, simulate
 from outcry.cli.option_groups import App
 from outcry.cli.output import check_folder, check_target, print_table, say, write_json
-from outcry.cli.running import run, sigterm_interrupts
+from outcry.cli.running import run
 from outcry.features.parts.cli import CliPart
 
 if TYPE_CHECKING:
@@ -214,7 +214,7 @@ def up(
         from outcry.devnet.chains import services
 
         services.check_installed()
-    with _stopped_unless(cluster, keep=detach):
+    with stopped_unless(cluster, keep=detach):
         plan = _plan(validators, gateways, traders, evm, epoch_seconds * 1_000, markets or ())
         plan = replace(plan, funding_ms=funding_s * 1_000, has_outside_pools=True, seats=seats)
         plan = replace(plan, silence_s=silence_s, deadline_s=deadline_s).with_window(window_s)
@@ -319,7 +319,7 @@ def demo(
             )
         shutil.rmtree(cluster.layout.root)
         cluster = Cluster(directory, say)
-    with _stopped_unless(cluster, keep=keep):
+    with stopped_unless(cluster, keep=keep):
         cluster.up(_plan(validators, 0, 4, evm))
         report = run(lambda: run_demo(cluster, say))
         write_json(json_file or cluster.layout.root / "report.json", report)
@@ -356,7 +356,7 @@ def check(
     report = load_report(report_file)
     cluster = Cluster(Path(report.directory), say)
     running = cluster.is_running()
-    with _stopped_unless(cluster, keep=running):
+    with stopped_unless(cluster, keep=running):
         if not running:
             cluster.up(Plan())
         genesis = load_genesis(cluster.layout.genesis)
@@ -443,15 +443,6 @@ def _plan(
     if evm not in ("embedded", "anvil"):
         raise typer.BadParameter(f"--evm cannot be {evm!r}; choose embedded or anvil")
     return Plan(validators, gateways, traders, evm, epoch_ms, read_markets(markets))
-
-
-@contextmanager
-def _stopped_unless(cluster: "Cluster", *, keep: bool) -> Iterator[None]:
-    """Stop the cluster when the block ends, also by SIGTERM; with `keep`, only if it fails."""
-    with sigterm_interrupts(), cluster:
-        yield
-        if keep:
-            cluster.release()
 
 
 def _watch(cluster: "Cluster") -> None:

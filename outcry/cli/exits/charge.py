@@ -5,7 +5,6 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli.connect import open_wallet
 from outcry.cli.exits.exit_offer import PAYMENT_GAS_MAX
 from outcry.cli.exits.holdings import REPEAT, Outcomes, Row
 from outcry.cli.exits.vault import (
@@ -21,6 +20,7 @@ from outcry.cli.exits.vault import (
 from outcry.cli.option_groups import App
 from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption
 from outcry.cli.output import instant, print_json, print_table, progress
+from outcry.cli.wallet.opening import open_wallet
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli.connect import open_wallet, whose
+from outcry.cli.connect import whose
 from outcry.cli.exits.holdings import ExitRequest
 from outcry.cli.exits.tables import ReplayOption, TableOption, TableSources
 from outcry.cli.exits.vault import (
@@ -30,6 +30,7 @@ from outcry.cli.exits.vault import (
 from outcry.cli.option_groups import App
 from outcry.cli.options import MAIN_ACCOUNT, WALLET_DEFAULT, JsonOption, WalletOption
 from outcry.cli.output import check_folder, print_json_line, say, waiting_may_end
+from outcry.cli.wallet.opening import open_wallet
 from outcry.features.parts.cli import CliPart
 
 if TYPE_CHECKING:

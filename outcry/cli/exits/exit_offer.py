@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli.connect import open_wallet
 from outcry.cli.exits.holdings import ExitRequest
+from outcry.cli.exits.pool_holdings import find_holdings
 from outcry.cli.exits.vault import (
     KeysOption,
     NotesToOption,
@@ -29,6 +29,7 @@ from outcry.cli.exits.vault import (
 from outcry.cli.option_groups import App
 from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption
 from outcry.cli.output import print_json, say
+from outcry.cli.wallet.opening import open_wallet
 
 if TYPE_CHECKING:
     from outcry.settlement import Chain, Exits, Payment, TokenDeployment
@@ -98,7 +99,7 @@ def offer(
 def _of_pool(request: ExitRequest, ppm: int) -> "list[Payment]":
     from outcry.settlement.pool_exit import LastPool
 
-    request.find_holdings(LastPool.of(request.exits.balances))
+    find_holdings(request, LastPool.of(request.exits.balances))
     request.raise_failure()
     payments = [item for holdings in request.holdings for item in holdings.offered(ppm)]
     opening = request.pool.opening() if request.pool and payments else None

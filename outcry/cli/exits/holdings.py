@@ -10,13 +10,12 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 from outcry.cli.exits.cost import VAULT_GAS, Cost
 from outcry.cli.exits.vault import KIT_DEFAULT, amount_text, paid_tokens, pay, send
-from outcry.features.parts.cli import CliPart
 from outcry.primitives.faults import Fault
 
 if TYPE_CHECKING:
     from outcry.client import Wallet
     from outcry.settlement import Chain, Exits, Payment, TokenDeployment
-    from outcry.settlement.pool_exit import LastPool, PoolExit
+    from outcry.settlement.pool_exit import PoolExit
 
 T = TypeVar("T")
 Row = dict[str, Any]  # "amount", "token" and "from"; for a payment also "tx" and "refused"
@@ -135,16 +134,6 @@ class ExitRequest:
     holdings: list[PoolHoldings] = field(default_factory=list)
     failures: dict[str, Fault] = field(default_factory=dict)
     connections: ExitStack = field(default_factory=ExitStack)
-
-    def find_holdings(self, last: "LastPool | None") -> None:
-        """Search the pool's log. Each feature sees the holdings of those before it."""
-        from outcry.settlement.pool_exit import PoolExit
-
-        self.pool, self.holdings = PoolExit(self.exits, last) if last else None, []
-        for find in CliPart.gather(lambda part: part.exit_holdings):
-            with self.attempt(POOL):
-                for found in find(self):
-                    self.holdings.append(found)
 
     @contextmanager
     def attempt(self, name: str) -> Iterator[None]:

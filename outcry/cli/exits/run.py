@@ -21,6 +21,7 @@ from outcry.cli.exits.cost import (
 from outcry.cli.exits.holdings import ExitRequest, VaultHoldings
 from outcry.cli.exits.kit import Kit
 from outcry.cli.exits.losses import LossHoldings
+from outcry.cli.exits.pool_holdings import find_holdings
 from outcry.cli.exits.tables import TableSources, warn_of_omissions
 from outcry.cli.exits.vault import final_claims, follow, pool_file, saved_pool
 from outcry.cli.faults import KitUnusable
@@ -154,7 +155,7 @@ class ExitRun:
             elif self.unchecked:  # somebody else's table may have omitted the kit's withdrawals
                 owed = _with_claims(owed, self._saved_payments())
             self.accounts = AccountHoldings(request, owed)
-        request.find_holdings(pool)
+        find_holdings(request, pool)
         with request.attempt(self.losses.name):
             self.losses.find()
 

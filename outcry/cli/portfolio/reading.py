@@ -8,10 +8,11 @@ from typing import TYPE_CHECKING, Annotated, TypeVar, cast
 import typer
 
 from outcry.cli.account_names import shown_account
-from outcry.cli.connect import ask, open_trader, open_wallet
+from outcry.cli.connect import ask, open_trader
 from outcry.cli.option_groups import TraderOptions
 from outcry.cli.options import EvmOption, is_number
 from outcry.cli.output import progress, say
+from outcry.cli.wallet.opening import open_wallet
 
 if TYPE_CHECKING:
     from outcry.answers.holdings import OwnerHoldings

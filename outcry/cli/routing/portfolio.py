@@ -1,43 +1,19 @@
 """`outcry portfolio rebalance`: target weights over the money on Outcry and on the chain."""
 
 from contextlib import nullcontext, suppress
-from dataclasses import dataclass
 from functools import partial
 from typing import Annotated
 
 import typer
 
-from outcry.cli.connect import open_wallet
 from outcry.cli.option_groups import App
-from outcry.cli.options import span
 from outcry.cli.output import waiting_may_end
-from outcry.cli.routing.bot import RoundsOption
-from outcry.cli.routing.connecting import SigningOptions
+from outcry.cli.routing.portfolio_options import PortfolioOptions
+from outcry.cli.wallet.opening import open_wallet
 
 EVERY_S_MIN = 0.1
 
 app = App()
-
-
-@dataclass(frozen=True)
-class PortfolioOptions(SigningOptions):
-    """The options of `outcry portfolio rebalance`."""
-
-    threshold: Annotated[
-        str,
-        typer.Option(
-            metavar="POINTS", help="Trade only if a weight is off by more percentage points."
-        ),
-    ] = "1"
-    slippage: Annotated[str, typer.Option(metavar="PERCENT", help="Of each swap.")] = "0.5"
-    gas_reserve: Annotated[
-        str, typer.Option(metavar="AMOUNT", help="Of the chain's coin: not counted, and not sold.")
-    ] = "0.05"
-    watch: Annotated[bool, typer.Option("--watch", help="Keep the weights until Ctrl-C.")] = False
-    every: Annotated[
-        float, typer.Option(parser=span, metavar="DURATION", help="Between two rounds of --watch.")
-    ] = 60
-    rounds: RoundsOption = None
 
 
 @app.command("rebalance", epilog="Example: outcry portfolio rebalance USD=52 XOM=48 --dry-run")

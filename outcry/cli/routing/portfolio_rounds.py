@@ -10,7 +10,7 @@ from outcry.cli.output import confirm, print_json, print_rows, progress, say
 from outcry.cli.routing import reports
 from outcry.cli.routing.bot import print_event
 from outcry.cli.routing.connecting import open_routing
-from outcry.cli.routing.portfolio import PortfolioOptions
+from outcry.cli.routing.portfolio_options import PortfolioOptions
 from outcry.cli.routing.reports import Fields, money, rounded
 from outcry.cli.routing.swapping import check_filled, followed
 from outcry.client import Wallet

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli.account_names import check_who, receiver_of
-from outcry.cli.connect import as_trader, finish, money_may_be_left, open_trader, open_wallet, send
+from outcry.cli.connect import as_trader, finish, money_may_be_left, open_trader, send
 from outcry.cli.option_groups import App, OwnerOptions, OwnerSendOptions, SendOptions, TraderOptions
 from outcry.cli.options import (
     MAIN_ACCOUNT,
@@ -25,6 +25,7 @@ from outcry.cli.wallet.api_key import api_key
 from outcry.cli.wallet.ended import mark_as_ended, print_ended
 from outcry.cli.wallet.files import import_key, new, new_key, recover, show
 from outcry.cli.wallet.held import HeldUnits, proven_units, told_units
+from outcry.cli.wallet.opening import open_wallet
 from outcry.cli.wallet.other_chains import check_for_vault, swap_with_chain
 from outcry.cli.wallet.payments import payment
 from outcry.cli.wallet.secret_keys import change_passphrase, export_key, show_phrase

@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli.connect import open_wallet
 from outcry.cli.options import (
     WALLET_DEFAULT,
     JsonOption,
@@ -19,6 +18,7 @@ from outcry.cli.options import (
     wallet_passphrase,
 )
 from outcry.cli.output import print_json, progress, say
+from outcry.cli.wallet.opening import open_wallet
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:

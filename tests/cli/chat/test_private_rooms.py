@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 import trio
 
+from outcry.cli.chat.terminal.commands import Commands
 from outcry.cli.chat.terminal.conversation import Text, plain
 from outcry.cli.chat.terminal.rooms import open_room
 from outcry.cli.chat.terminal.session import Session
@@ -118,7 +119,7 @@ def test_a_talk_with_one_account_in_the_terminal(
             await room.enter()
             session = Session(room, None)
             typist.below = session.below
-            await session.run(typist)  # type: ignore[arg-type]  # it is as good
+            await session.run(typist, Commands(session).obey)
 
     async def talk() -> str:
         ours, theirs = Typist(), Typist()

@@ -11,7 +11,6 @@ import trio
 
 from outcry.chat import Share
 from outcry.chat.bodies import Passing
-from outcry.cli.chat.terminal.commands import Commands
 from outcry.cli.chat.terminal.conversation import Conversation, Text
 from outcry.cli.chat.terminal.orders import shown_order
 from outcry.cli.chat.terminal.presence import Presence
@@ -60,11 +59,10 @@ class Session:
         others = self._presence.line(time.monotonic(), self.conversation.who)
         return "  ".join(filter(None, (room, market, others, "/help")))
 
-    async def run(self, screen: "Screen") -> None:
-        """Run until the user leaves. Errors: those of the streams."""
+    async def run(self, screen: "Screen", obey: Callable[[str], Awaitable[None]]) -> None:
+        """Give each typed line to `obey` until the user leaves. Errors: those of the streams."""
         self._screen = screen
         self.room.viewer.on_outage(lambda _: self._note_outage())
-        commands = Commands(self)
         async with trio.open_nursery() as nursery:
             nursery.start_soon(self._steadily, self._listen)
             nursery.start_soon(self._hear_notices)
@@ -79,7 +77,7 @@ class Session:
                     nursery.start_soon(self._steadily, self._watch_account, *who)
             while (typed := await screen.ask("> ")) is not None and typed.split()[:1] != ["/quit"]:
                 if typed.strip():
-                    await commands.obey(typed.strip())
+                    await obey(typed.strip())
             nursery.cancel_scope.cancel()
 
     def show(self, text: Text) -> None:

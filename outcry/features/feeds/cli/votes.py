@@ -41,7 +41,7 @@ def add_feeds(
 
     from outcry.features.feeds.cli.feed_file import read_feeds
     from outcry.features.feeds.types.actions import AddFeeds
-    from outcry.features.staking.cli.vote import cast_vote
+    from outcry.features.staking.cli.casting import cast_vote
 
     async def checked(viewer: "Viewer") -> AddFeeds:
         feeds = written or await _pending(viewer, str(second))
@@ -74,7 +74,7 @@ def void_feeds(
     A feed is void once operators with four fifths of the power name it. If your last such vote is
     still open, name its feeds again.
     """
-    from outcry.features.staking.cli.vote import cast_vote
+    from outcry.features.staking.cli.casting import cast_vote
 
     async def motion(trader: "Trader") -> "Action":
         action = trader.feeds.void_motion(feeds)

@@ -48,7 +48,7 @@ def open_fund(
     from outcry.features.funds.types.actions import OpenFund
     from outcry.features.funds.types.errors import FundRefused
     from outcry.features.funds.types.terms import FUNDS_MAX, standard_range
-    from outcry.features.staking.cli.vote import cast_vote
+    from outcry.features.staking.cli.casting import cast_vote
     from outcry.settlement.funds import check_factory
 
     async def motion(trader: "Trader") -> OpenFund:

@@ -5,7 +5,6 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli.connect import open_wallet
 from outcry.cli.exits.vault import (
     KIT_DEFAULT,
     KeysOption,
@@ -20,6 +19,7 @@ from outcry.cli.exits.vault import (
 from outcry.cli.option_groups import App
 from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption, passphrase
 from outcry.cli.output import instant, print_json, print_table, progress
+from outcry.cli.wallet.opening import open_wallet
 
 if TYPE_CHECKING:
     from outcry.features.loans.lib.keeper import Keeper

@@ -14,11 +14,11 @@ from outcry.cli.connect import (
     money_may_be_left,
     open_trader,
     open_viewer,
-    open_wallet,
     speaks_through_vault,
 )
 from outcry.cli.option_groups import OwnerOptions
 from outcry.cli.output import LINE_S, confirm_limit, say, waiting_may_end
+from outcry.cli.wallet.opening import open_wallet
 
 if TYPE_CHECKING:
     from outcry.client import Viewer, Wallet

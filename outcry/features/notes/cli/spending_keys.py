@@ -5,7 +5,6 @@ from typing import Annotated
 
 import typer
 
-from outcry.cli.connect import open_wallet
 from outcry.cli.options import (
     WALLET_DEFAULT,
     JsonOption,
@@ -15,6 +14,7 @@ from outcry.cli.options import (
     wallet_passphrase,
 )
 from outcry.cli.output import confirm, print_json, progress, say
+from outcry.cli.wallet.opening import open_wallet
 from outcry.features.notes.cli.shielded_wallet import TEXT_BYTES_MAX, read_file
 
 

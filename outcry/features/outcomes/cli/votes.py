@@ -28,7 +28,7 @@ def set_access(
     and markets still pay out.
     """
     from outcry.features.outcomes.types.actions import SetOutcomeAccess
-    from outcry.features.staking.cli.vote import cast_vote
+    from outcry.features.staking.cli.casting import cast_vote
 
     async def motion(_trader: "Trader") -> "Action":
         return SetOutcomeAccess(switch == "on", requirement)

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli.option_groups import App, OwnerOptions
+from outcry.features.staking.cli.casting import cast_vote
 
 if TYPE_CHECKING:
     from outcry.client import Trader
@@ -34,7 +35,6 @@ def admit_validator(
     itself, because anybody can register under any name.
     """
     from outcry.client import parse_address
-    from outcry.features.staking.cli.vote import cast_vote
 
     async def motion(trader: "Trader") -> "Action":
         return trader.validators.candidate_motion(address)
@@ -55,7 +55,6 @@ def set_admission(
     This takes operators with four fifths of the power. If the set is open, anybody with enough
     stake can take over the network within days.
     """
-    from outcry.features.staking.cli.vote import cast_vote
 
     async def motion(trader: "Trader") -> "Action":
         return trader.validators.admission_motion(is_required=admission is Admission.REQUIRED)

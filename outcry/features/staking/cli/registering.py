@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli.connect import ask, open_viewer, open_wallet
+from outcry.cli.connect import ask, open_viewer
 from outcry.cli.operating.init import LightOption
 from outcry.cli.option_groups import App, QueryOptions
 from outcry.cli.options import (
@@ -23,6 +23,7 @@ from outcry.cli.options import (
     YesOption,
 )
 from outcry.cli.output import confirm, print_json, say
+from outcry.cli.wallet.opening import open_wallet
 from outcry.features.staking.cli.shared import (
     FollowOption,
     NodeFiles,

@@ -1,23 +1,21 @@
 """`outcry vote`: what the operators of validators resolve together."""
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any, Literal
+from typing import TYPE_CHECKING, Annotated, Literal
 
 import typer
 
-from outcry.cli.connect import as_trader, ask, finish, open_viewer
+from outcry.cli.connect import ask, open_viewer
 from outcry.cli.option_groups import App, OwnerOptions, QueryOptions
-from outcry.cli.output import instant, print_json, print_table, say
+from outcry.cli.output import print_json, say
 from outcry.features.parts.cli import CliPart
 from outcry.features.staking.cli import admission
+from outcry.features.staking.cli.casting import cast_vote, show_motions
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
-
     from outcry.client import Trader
     from outcry.exchange.types.actions import Action
     from outcry.exchange.types.network import NetworkGenesis
-    from outcry.features.staking.types.resolution_responses import MotionView, ResolutionsView
 
 app = App(
     help="Vote as an operator: on parameters, tokens, markets, issuers, a move or a pause.",
@@ -37,7 +35,7 @@ def list_motions(options: QueryOptions) -> None:
     if options.as_json:
         print_json(found)
     else:
-        _show(found)
+        show_motions(found)
 
 
 @app.command("pool", epilog="Example: outcry vote pool pool.keys --fee 0.05 USD")
@@ -315,52 +313,3 @@ def abstain(options: OwnerOptions) -> None:
 
 for further in admission.app, *CliPart.gather(lambda part: part.vote_commands):
     app.add_commands(further)
-
-
-def cast_vote(motion: "Callable[[Trader], Awaitable[Action]]", options: OwnerOptions) -> None:
-    """Have the operator's vote executed, and show where things stand then."""
-    from outcry.exchange.types.resolutions import Motion
-    from outcry.features.staking.cli.shared import staker
-
-    async def work(trader: "Trader") -> "tuple[dict[str, Any], ResolutionsView]":
-        action = await motion(trader)
-        trader = await staker(trader)
-        result = await finish(trader, await trader.batch([action]), wait=True)
-        found = await trader.validators.resolutions()
-        still_open = {item.motion for item in found.motions}
-        is_resolved = isinstance(action, Motion) and f"0x{action.name().hex()}" not in still_open
-        return result | {"is_resolved": is_resolved}, found
-
-    result, found = as_trader(options, work)
-    if options.as_json:
-        print_json(result | {"resolutions": found})
-    else:
-        typer.echo(f"{result['state']}: your vote, envelope {result['envelope']}")
-        if result["is_resolved"]:
-            typer.echo("the motion has passed")
-        _show(found)
-
-
-def _subject(motion: "MotionView") -> str:
-    if motion.kind == "resume":
-        return f"pauses of block {int(motion.subject, 16)}"
-    return motion.terms or motion.subject
-
-
-def _show(found: "ResolutionsView") -> None:
-    from outcry.cli.scores import ppm_percent
-
-    def rounded_down(ppm: int) -> str:
-        return f"{ppm_percent(ppm - ppm % 1_000):.1f}%"
-
-    rows = [
-        [item.kind, _subject(item), len(item.operators), rounded_down(item.support_ppm)]
-        for item in found.motions
-    ]
-    if rows:
-        print_table("motions; 80% resolve one", ["kind", "subject", "operators", "power"], rows)
-    else:
-        typer.echo("no motion is open")
-    if found.moving is not None:
-        typer.echo(f"resolved: network {found.moving.network} succeeds this one")
-        typer.echo(f"this one runs until {instant(found.moving.ends_ms)} at least: outcry move")

@@ -2,7 +2,6 @@
 
 from contextlib import AsyncExitStack
 from functools import partial
-from typing import TYPE_CHECKING
 
 import msgspec
 import trio
@@ -11,6 +10,7 @@ import typer
 from outcry.cli.output import check_folder, counted, print_json_line, progress, say
 from outcry.cli.running import run
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
+from outcry.features.states.cli.run_options import RunOptions
 from outcry.features.states.lib.keys import ensure_key, has_key, keep_key, key_path
 from outcry.features.states.lib.provers import open_provers
 from outcry.features.states.operator.operator import OperatorSettings, StateOperator
@@ -27,13 +27,10 @@ from outcry.primitives.secp256k1 import EvmKey
 from outcry.primitives.text.human_text import harmless
 from outcry.privacy.groth16.setup import DERIVING_STEPS
 
-if TYPE_CHECKING:
-    from outcry.features.states.cli.run import RunOptions
-
 PORT_MAX = 65_535
 
 
-def operate(options: "RunOptions") -> None:
+def operate(options: RunOptions) -> None:
     """Run until interrupted, and then say what is left to do."""
     api, secret = _api(options), options.secret()
     with options.open_state(secret) as state:
@@ -48,7 +45,7 @@ def operate(options: "RunOptions") -> None:
                 _say_unfinished(operator, as_json=options.as_json)
 
 
-def _api(options: "RunOptions") -> ApiSection:
+def _api(options: RunOptions) -> ApiSection:
     try:
         api = msgspec.convert(
             {"listen": options.listen, "proxies": options.proxy.split()}, ApiSection
@@ -60,7 +57,7 @@ def _api(options: "RunOptions") -> ApiSection:
     return api
 
 
-def _settings(options: "RunOptions", state: StateContract) -> OperatorSettings:
+def _settings(options: RunOptions, state: StateContract) -> OperatorSettings:
     folder = options.folder or options.records(state.chain) / f"operator-{state.number}"
     check_folder(folder)
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
@@ -73,7 +70,7 @@ def _settings(options: "RunOptions", state: StateContract) -> OperatorSettings:
 
 
 async def _serve(
-    operator: StateOperator, options: "RunOptions", api: ApiSection, deployment: StatesDeployment
+    operator: StateOperator, options: RunOptions, api: ApiSection, deployment: StatesDeployment
 ) -> None:
     keys = deployment.plan.keys
     async with AsyncExitStack() as stack:
@@ -97,7 +94,7 @@ async def _serve(
             await operator.run(provers)
 
 
-async def _get_keys(options: "RunOptions", keys: list[StatementKey]) -> None:
+async def _get_keys(options: RunOptions, keys: list[StatementKey]) -> None:
     for key in (key for key in keys if not has_key(key)):
         with counted(f"preparing {key.file_name}", DERIVING_STEPS) as count:
             if options.keys:

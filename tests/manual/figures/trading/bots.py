@@ -2,7 +2,7 @@
 
 from msgspec.structs import fields
 
-from outcry.cli.routing.portfolio import PortfolioOptions
+from outcry.cli.routing.portfolio_options import PortfolioOptions
 from outcry.routing.bots.account import ORDER_ROUNDS, ORDER_S
 from outcry.routing.bots.arbitrage import HEDGE_S
 from outcry.routing.bots.decisions import SPREAD_PERCENT_MAX

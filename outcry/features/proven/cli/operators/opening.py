@@ -6,10 +6,11 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
 
-from outcry.cli.connect import as_viewer, check_pin, open_wallet
+from outcry.cli.connect import as_viewer, check_pin
 from outcry.cli.option_groups import App, OwnerOptions
 from outcry.cli.options import EvmOption, JsonOption, TokenArgument, YesOption, chain_endpoints
 from outcry.cli.output import check_target, confirm, counted, progress, say, waiting_may_end, warn
+from outcry.cli.wallet.opening import open_wallet
 from outcry.features.states.cli.options import amount_in, show_facts, stake_text
 from outcry.primitives.amounts import COIN_DECIMALS, format_units
 
@@ -172,7 +173,7 @@ def vote(
     from outcry.features.proven.cli.operators.contracts import open_quorum
     from outcry.features.proven.cli.operators.terms_file import TermsFile
     from outcry.features.proven.types.actions import OperateState
-    from outcry.features.staking.cli.vote import cast_vote
+    from outcry.features.staking.cli.casting import cast_vote
     from outcry.features.states.settlement.faults import QuorumTermsUnfit
 
     async def motion(trader: "Trader") -> "Action":
