@@ -14,7 +14,8 @@ from outcry.cli.wallet.opening import allows_unrecorded, open_wallet, warn_by_no
 
 if TYPE_CHECKING:
     from outcry.client import Viewer, Wallet
-    from outcry.client.moving import Moved, Staying
+    from outcry.client.hooks import Staying
+    from outcry.client.moving import Moved
     from outcry.exchange.types.successor import Moving
 
 app = App()

@@ -29,6 +29,7 @@ from outcry.client.envelopes.proofs import counter_in
 from outcry.client.evm.chain import BROKEN_TOKEN_FAULTS, COIN
 from outcry.client.evm.rollups import RollupRoot, final_rollup, last_rollup, parts_of
 from outcry.client.faults import ClientFault
+from outcry.client.hooks import Staying
 from outcry.client.store import RecordStore
 from outcry.client.trader import Trader
 from outcry.client.transport.polling import poll
@@ -69,14 +70,6 @@ class Moved:
     token: str
     deposited: str
     kept: str
-
-
-@dataclass(frozen=True)
-class Staying:
-    """Money that a move does not take along, and the `commands` that make notes of it."""
-
-    what: str
-    commands: list[str]
 
 
 class _Progress(msgspec.Struct):

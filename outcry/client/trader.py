@@ -9,11 +9,9 @@ fit the market's grid is refused here, before anything is signed. A node's answe
 where they can be: the network id against the genesis, receipts against their signatures.
 """
 
-import time
 import warnings
 from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager
-from copy import copy
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -21,48 +19,33 @@ from typing import TYPE_CHECKING, Self
 
 import trio
 
-from outcry.answers.files import FileView
 from outcry.answers.holdings import PNL_DAYS_MAX, OwnerHoldings
-from outcry.client import files
-from outcry.client._features import TraderFeatures
 from outcry.client.amounts import Amount
 from outcry.client.background import beside, shielded_beside
+from outcry.client.base_trader import BaseTrader
 from outcry.client.envelopes.joiner import Joiner
 from outcry.client.envelopes.joining import JOIN_S, JOIN_S_MAX
-from outcry.client.envelopes.proofs import Proofs
-from outcry.client.envelopes.submission import Submission, Submitter
+from outcry.client.envelopes.submission import Submission
 from outcry.client.envelopes.versions import VersionWatch
 from outcry.client.evm.chain import Chain
-from outcry.client.evm.network_pin import Naming, NetworkPin
-from outcry.client.faults import AmountOffGrid, LimitNeeded, NoChain, NotExecuted, RefusedByNode
-from outcry.client.files import Progress, no_progress
+from outcry.client.evm.network_pin import Naming
+from outcry.client.faults import AmountOffGrid, LimitNeeded, NotExecuted, RefusedByNode
 from outcry.client.genesis import verified_genesis
+from outcry.client.ledger.device import device_of
 from outcry.client.ledger.reading import LedgerRequest, OwnerLedger, open_ledger
-from outcry.client.money import Money
 from outcry.client.orders.cancelling import cancel_current
 from outcry.client.orders.hiding import check_order, commit_to, hide, send_reveal, wait_closed
-from outcry.client.orders.keys import Keys
-from outcry.client.orders.offers import Offers
-from outcry.client.orders.renewal import Renewal
-from outcry.client.orders.sending import Sending
 from outcry.client.orders.switch import keep_alive
-from outcry.client.orders.unconfirmed import Unconfirmed
-from outcry.client.prices.limits import Limits, refuse_limit
+from outcry.client.prices.limits import refuse_limit
 from outcry.client.talk import AllSaid, room_name, sign_talk
-from outcry.client.terms.accepting import AcceptingTerms
-from outcry.client.terms.guard import TermsApproval, TermsGuard
-from outcry.client.transport.http import BUSY_S, HttpStatistics, Nodes
+from outcry.client.terms.guard import TermsApproval
+from outcry.client.transport.http import BUSY_S, HttpStatistics
 from outcry.client.viewer import open_nodes
-from outcry.client.views import FilesView, OrderView
-from outcry.client.wallet import Wallet, parse_address
+from outcry.client.views import OrderView
+from outcry.client.wallet import Wallet
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
-from outcry.exchange.types.actions import Action, Commit, Place
+from outcry.exchange.types.actions import Commit, Place
 from outcry.exchange.types.faults import NoCommitments
-from outcry.exchange.types.file_request import KeepFile, RemoveFile, sign_file_request
-from outcry.exchange.types.network import NetworkGenesis
-from outcry.exchange.types.subaccounts import subaccount_address
-from outcry.primitives.ipfs.cid import from_text
-from outcry.primitives.text.human_text import composed, harmless
 from outcry.primitives.text.times import Time
 
 if TYPE_CHECKING:
@@ -83,47 +66,13 @@ class TraderStatistics:
     nonce_collisions: int
 
 
-class Trader(TraderFeatures, Money, Sending, Offers, Keys, AcceptingTerms):
+class Trader(BaseTrader):
     """A client that signs with a wallet, and also has every `Viewer` method.
 
     Create one with `connect`. It acts for the account at `address`, which is the wallet's main
     account unless the trader came from `subaccount` or `acting_for`. Methods that return a
     `Submission` can raise the same errors as `batch`.
     """
-
-    def __init__(
-        self,
-        nodes: Nodes,
-        genesis: NetworkGenesis,
-        wallet: Wallet,
-        chain: Chain | None = None,
-        *,
-        sealed: bool = True,
-    ) -> None:
-        super().__init__(nodes, genesis)
-        self._chain = chain
-        self._pin = NetworkPin(wallet, genesis) if chain is None else chain._pin
-        self._terms = TermsGuard(self, wallet, self._pin)
-        if chain is not None:
-            chain._contracts = self.known_tokens.contracts
-            chain._check_token = partial(self._terms.check_deposit, endpoints=chain._rpc.urls)
-        self._proofs = Proofs(nodes, genesis, self.validators_proven, wallet)
-        seals = self._seals if sealed else None
-        self._submitter = Submitter(
-            nodes, wallet, genesis, seals, self._proofs, self._bond_witnesses
-        )
-        self._submitter.is_perpetual = lambda market: self._known.terms(market) is not None
-        self._limits = Limits(self, self._submitter.height, self.is_development)
-        self._submitter.last_valid = self._limits.last_valid
-        self._submitter.check_terms = self._terms.check
-        self.wallet = wallet
-        self.address = wallet.account
-        self._number = 0
-        self._is_insisting = False
-        self._renewal = Renewal()
-        self._joiner = None
-        self._unconfirmed = Unconfirmed()
-        self._on_signed: Callable[[Sequence[Action], bytes], None] | None = None
 
     @classmethod
     @asynccontextmanager
@@ -247,8 +196,12 @@ class Trader(TraderFeatures, Money, Sending, Offers, Keys, AcceptingTerms):
         own = None
         if not (address or self.acts_for_others):
             own = self.subaccount(0) if self._number else self
-        request = LedgerRequest(start_ms, end_ms, evm, partial)
-        async with open_ledger(self, address or (own or self).address, own, request) as ledger:
+        history = self.complete_history(start_ms=start_ms, partial=partial)
+        request = LedgerRequest(start_ms, end_ms, evm)
+        device = None if own is None else device_of(own)
+        async with open_ledger(
+            history, address or (own or self).address, device, request
+        ) as ledger:
             yield ledger
 
     async def shield(
@@ -284,80 +237,7 @@ class Trader(TraderFeatures, Money, Sending, Offers, Keys, AcceptingTerms):
             submitter.nonces.collisions,
         )
 
-    @property
-    def chain(self) -> Chain:
-        """The wallet's connection to the EVM chain.
-
-        Errors: `NoChain` if you connected without `evm`.
-        """
-        if self._chain is None:
-            raise NoChain
-        return self._chain
-
-    async def is_development(self) -> bool:
-        """Return whether the network runs on a development chain, whose tokens are worthless.
-
-        A node's word does not count. Your own EVM endpoint has to say so, or must have said so to
-        this wallet before. Wallets from `outcry.testing` and `outcry devnet` know it already.
-        """
-        return await self._pin.is_development()
-
-    # Accounts
-
-    def subaccount(self, number: int) -> Self:
-        """Return a trader for the wallet's subaccount `number`, where 0 is the main account.
-
-        Chat messages are always sent from the main account.
-        """
-        address = subaccount_address(self.network, self.wallet.account, number)
-        return self._beside(address, self.wallet.account, number)
-
-    def acting_for(self, account: bytes) -> Self:
-        """Return a trader for another owner's account.
-
-        The owner must have authorized this wallet's trading key.
-        """
-        return self._beside(account, account, 0)
-
-    async def all_accounts(self) -> dict[int, Self]:
-        """Return a trader for each of the owner's accounts, keyed by subaccount number.
-
-        This includes the subaccounts that hold isolated positions and their orders.
-        """
-        own = await self.account(self.address)
-        owner = parse_address(own.owner or own.address)
-        others = {
-            one.subaccount: self._beside(
-                subaccount_address(self.network, owner, one.subaccount), owner, one.subaccount
-            )
-            for one in await self.accounts_of(owner)
-        }
-        return others | {own.subaccount: self}
-
-    def _beside(self, address: bytes, holder: bytes, number: int) -> Self:
-        other = copy(self)
-        other.address, other._number = address, number
-        other._submitter = self._submitter.acting_for(address, holder)
-        return other
-
-    def through_vault(self) -> Self:
-        """Return a trader that sends its actions through the vault, as `insist` does.
-
-        This works only for the main account.
-        """
-        other = copy(self)
-        other._is_insisting = True
-        return other
-
-    def noting(self, on_signed: Callable[[Sequence[Action], bytes], None]) -> Self:
-        """Return a trader whose `batch` gives `on_signed` each envelope before it is sent.
-
-        This is for programs that keep their own records instead of using `once`. `on_signed` gets
-        the actions, also those of joined calls, and the signed bytes. If it raises, they stay here.
-        """
-        other = copy(self)
-        other._on_signed = on_signed
-        return other
+    # Withdrawing everything
 
     async def plan_withdraw_all(
         self, *, progress: Callable[[str, int, int], None] | None = None
@@ -435,9 +315,6 @@ class Trader(TraderFeatures, Money, Sending, Offers, Keys, AcceptingTerms):
             raise NotExecuted(identity, "waiting for its auction")
         return await send_reveal(self, reveal)
 
-    async def _bond_witnesses(self, account: bytes) -> set[str]:
-        return {node for one in self._namespaces() for node in await one._bond_witnesses(account)}
-
     @asynccontextmanager
     async def switch(self, seconds: float = SILENCE_S) -> AsyncIterator[None]:
         """Keep a dead man's switch armed for the duration of the `with` block.
@@ -502,38 +379,3 @@ class Trader(TraderFeatures, Money, Sending, Offers, Keys, AcceptingTerms):
 
         me = Identity(self.network, self._submitter.holder, self.wallet.trading_seed)
         return open_private(self, self._nodes, self.validators_proven, me, Path(path))
-
-    # Files
-
-    async def put_file(
-        self, path: str | Path, *, name: str = "", progress: Progress = no_progress
-    ) -> FileView:
-        """Upload a file to a node, replacing the main account's file of the same name.
-
-        Errors: OSError; E417 if the account's storage is full.
-        """
-        wallet, account = self.wallet.trading, self._submitter.holder
-        called = composed(name or harmless(Path(path).name))  # a Mac writes accents apart
-
-        def sign(cid: bytes, size: int) -> bytes:
-            request = KeepFile(account, wallet.public, cid, called, size, _now_ms())
-            return sign_file_request(request, wallet, self.network)
-
-        return await self._renewing(partial(files.put, self._nodes, Path(path), sign, progress))
-
-    async def files(self) -> FilesView:
-        """Return the files that a main account has stored on the connected node."""
-        return await self.files_of(self._submitter.holder)
-
-    async def remove_file(self, cid: str) -> None:
-        """Delete one of the main account's files from the connected node."""
-        key = self.wallet.trading
-        request = RemoveFile(self._submitter.holder, key.public, from_text(cid), _now_ms())
-        wire = sign_file_request(request, key, self.network)
-        await self._nodes.ask(
-            "DELETE", f"/v1/files/{cid}", parameters={"request": "0x" + wire.hex()}
-        )
-
-
-def _now_ms() -> int:
-    return time.time_ns() // 1_000_000

@@ -118,16 +118,19 @@ def test_the_core_imports_no_further_feature() -> None:
     assert sorted(found) == sorted(line for line in known if line and not line.startswith("#"))
 
 
-def test_the_sdk_has_no_import_cycle() -> None:
-    """Neither among modules, with those of features, nor among the folders of `client`.
-
-    Imports in functions count. Those for type checkers do not, because a trader and its namespaces
-    have to name each other; a contract could leave them out only for all other contracts, too.
-    """
-    graph = grimp.build_graph("outcry", exclude_type_checking_imports=True, cache_dir=None)
-    modules = [name for name in graph.modules if "client" in name.split(".")]
+def test_the_sdk_and_the_command_line_have_no_import_cycle() -> None:
+    """Their modules in features count, and so do imports in functions and for type checkers."""
+    graph = grimp.build_graph("outcry", cache_dir=None)
+    modules = [name for name in graph.modules if {"client", "cli"} & set(name.split("."))]
     imports = {name: graph.find_modules_directly_imported_by(name) for name in modules}
     TopologicalSorter(imports).prepare()  # its error names the cycle
+
+
+def test_no_import_cycle_is_executed() -> None:
+    """Neither among any modules, nor among the folders of `client`. Imports in functions count."""
+    graph = grimp.build_graph("outcry", exclude_type_checking_imports=True, cache_dir=None)
+    imports = {name: graph.find_modules_directly_imported_by(name) for name in graph.modules}
+    TopologicalSorter(imports).prepare()
     assert graph.nominate_cycle_breakers("outcry.client") == set()
 
 

@@ -8,7 +8,7 @@ nothing but cancel may take another nonce.
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Protocol
 
 import trio
 
@@ -17,11 +17,21 @@ from outcry.exchange.types.actions import Action
 from outcry.primitives import codec
 
 if TYPE_CHECKING:
+    from outcry.client.envelopes.delivery import Submission
     from outcry.client.envelopes.proofs import ProvenAccount
-    from outcry.client.envelopes.submission import Submitter
     from outcry.client.views import EnvelopeView
 
 SENT_ITEMS_MAX = 4_096  # of a program; an older envelope is only known by its id
+
+
+class _Submitter(Protocol):
+    holder: bytes
+
+    async def submit(self, intent: "Intent") -> "Submission": ...
+
+    async def status_of(self, intent: "Intent") -> "tuple[bytes, EnvelopeView | None]": ...
+
+    async def sign_again(self, intent: "Intent", refused: bytes) -> None: ...
 
 
 @dataclass(eq=False)
@@ -36,7 +46,7 @@ class Intent:
     outcome      an envelope's id and last status, for which joined calls take turns at `polling`
     """
 
-    by: "Submitter"
+    by: _Submitter
     actions: Sequence[Action]
     lifetime_blocks: int
     nonce: int | None = None

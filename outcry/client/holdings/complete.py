@@ -8,18 +8,18 @@ from msgspec.structs import replace
 from outcry.answers.holdings import HoldingRow, OwnerHoldings, total_of
 from outcry.client.holdings.device import DeviceHolding
 from outcry.client.holdings.ending import after_the_end, has_ended
-from outcry.client.holdings.transit import TRANSIT
+from outcry.client.holdings.transit import in_transit
 from outcry.exchange.types.subaccounts import subaccount_address
 from outcry.primitives.faults import Fault
 
 if TYPE_CHECKING:
-    from outcry.client.trader import Trader
+    from outcry.client.base_trader import BaseTrader
 
 ATTEMPTS: Final = 3  # if the balances change during each, the last one counts
 
 
 async def complete_holdings(
-    trader: "Trader", read_public: Callable[[], Awaitable[OwnerHoldings]]
+    trader: "BaseTrader", read_public: Callable[[], Awaitable[OwnerHoldings]]
 ) -> OwnerHoldings:
     """Return all holdings of a trader's wallet.
 
@@ -42,12 +42,13 @@ def _balances(public: OwnerHoldings) -> list[tuple[str, int, int]]:
     return [(row.place, row.token, row.units) for row in rows]
 
 
-async def with_device_parts(trader: "Trader", public: OwnerHoldings) -> OwnerHoldings:
+async def with_device_parts(trader: "BaseTrader", public: OwnerHoldings) -> OwnerHoldings:
     """Return a node's list, followed by the holdings that the device reads."""
     rows, unread = list(public.holdings), list(public.unread)
-    for part in (*(part for one in trader._namespaces() for part in one._holdings()), *TRANSIT):
+    of_features = [part for one in trader._namespaces() for part in one._holdings()]
+    for part in (*of_features, *in_transit(trader)):
         try:
-            found = [one for one in await part.read(trader, public) if one.units]
+            found = [one for one in await part.read(public) if one.units]
             await trader._learn_tokens(one.token for one in found)
             rows += [_row(trader, public, one) for one in found]
         except Fault as fault:
@@ -55,7 +56,7 @@ async def with_device_parts(trader: "Trader", public: OwnerHoldings) -> OwnerHol
     return replace(public, holdings=rows, total=total_of(rows), unread=unread)
 
 
-def _row(trader: "Trader", public: OwnerHoldings, one: DeviceHolding) -> HoldingRow:
+def _row(trader: "BaseTrader", public: OwnerHoldings, one: DeviceHolding) -> HoldingRow:
     address = subaccount_address(trader.network, trader.address, one.subaccount)
     where = f"0x{address.hex()}", one.subaccount, one.place, one.item
     amount = one.token, trader.known_tokens[one.token].symbol, one.units

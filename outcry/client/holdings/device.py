@@ -1,12 +1,9 @@
 """What a feature's client returns from its hook `_holdings`."""
 
 from collections.abc import Awaitable, Callable
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from outcry.answers.holdings import OwnerHoldings
-
-if TYPE_CHECKING:
-    from outcry.client.trader import Trader
 
 
 class DeviceHolding(NamedTuple):
@@ -23,8 +20,8 @@ class DeviceHolding(NamedTuple):
 class DevicePart(NamedTuple):
     """A part of an owner's holdings, with the `name` under which it is reported if `read` fails.
 
-    `read` gets a trader for the main account, and the holdings that the node has listed.
+    `read` gets the holdings that the node has listed.
     """
 
     name: str
-    read: "Callable[[Trader, OwnerHoldings], Awaitable[list[DeviceHolding]]]"
+    read: Callable[[OwnerHoldings], Awaitable[list[DeviceHolding]]]

@@ -12,13 +12,13 @@ from outcry.answers.holdings import OwnerHoldings
 from outcry.client.faults import ClientFault
 
 if TYPE_CHECKING:
+    from outcry.client.base_viewer import BaseViewer
     from outcry.client.evm.chain import Chain
-    from outcry.client.viewer import Viewer
 
 ENDED: Final = "all that the stopped vault still owes; see: outcry exit --dry-run"
 
 
-async def has_ended(viewer: "Viewer", chain: "Chain | None" = None) -> bool:
+async def has_ended(viewer: "BaseViewer", chain: "Chain | None" = None) -> bool:
     """Whether the vault has stopped. The chain decides if it answers, since a node may not know."""
     if chain is not None:
         with suppress(ClientFault):

@@ -1,5 +1,6 @@
 """Money on its way between the vault and the exchange, which a node's list of holdings lacks."""
 
+from functools import partial
 from typing import TYPE_CHECKING, Final
 
 from outcry.answers.holdings import OwnerHoldings
@@ -9,7 +10,7 @@ from outcry.client.holdings.device import DeviceHolding, DevicePart
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
 
 if TYPE_CHECKING:
-    from outcry.client.trader import Trader
+    from outcry.client.base_trader import BaseTrader
 
 _UNPAID: Final = {
     "signed": "on its way to the chain",
@@ -18,13 +19,13 @@ _UNPAID: Final = {
 }
 
 
-async def recent_claims(trader: "Trader") -> list[ClaimView]:
+async def recent_claims(trader: "BaseTrader") -> list[ClaimView]:
     """Return the node's overview of withdrawals to the wallet, which prefers unpaid ones."""
     found = await trader._nodes.get(f"/v1/accounts/{trader.wallet.address}/withdrawals", Claims)
     return [one for one in (*found.withdrawals, *found.later_withdrawals) if not one.is_dust]
 
 
-async def _withdrawals(trader: "Trader", public: OwnerHoldings) -> list[DeviceHolding]:
+async def _withdrawals(trader: "BaseTrader", public: OwnerHoldings) -> list[DeviceHolding]:
     return [
         DeviceHolding("transit", "withdrawal", one.token, one.units, _UNPAID[one.state])
         for one in await recent_claims(trader)
@@ -32,7 +33,7 @@ async def _withdrawals(trader: "Trader", public: OwnerHoldings) -> list[DeviceHo
     ]
 
 
-async def _deposits(trader: "Trader", public: OwnerHoldings) -> list[DeviceHolding]:
+async def _deposits(trader: "BaseTrader", public: OwnerHoldings) -> list[DeviceHolding]:
     if trader._chain is None and not (await trader.status()).evm.number:
         return []  # the network has no chain
     numbers = {
@@ -49,7 +50,9 @@ async def _deposits(trader: "Trader", public: OwnerHoldings) -> list[DeviceHoldi
     ]
 
 
-TRANSIT: Final = (
-    DevicePart("unpaid withdrawals", _withdrawals),
-    DevicePart("deposits on their way", _deposits),
-)
+def in_transit(trader: "BaseTrader") -> list[DevicePart]:
+    """Return the parts of an owner's money that are between the chain and the exchange."""
+    return [
+        DevicePart("unpaid withdrawals", partial(_withdrawals, trader)),
+        DevicePart("deposits on their way", partial(_deposits, trader)),
+    ]

@@ -14,8 +14,8 @@ from outcry.client.evm.moves import ChainMove, chain_moves
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from outcry.client.base_viewer import BaseViewer
     from outcry.client.ledger.parts import LedgerOwner
-    from outcry.client.viewer import Viewer
 
 CLOCK_SKEW_MS_MAX: Final = 600_000  # a payout that is so much older than a withdrawal is another's
 CREDIT_MS_MAX: Final = 86_400_000  # the logs are read from so long before the period
@@ -34,7 +34,7 @@ class VaultHistory:
 
     @classmethod
     async def read(
-        cls, viewer: Viewer, owner: LedgerOwner, endpoints: Sequence[str], start_ms: int
+        cls, viewer: BaseViewer, owner: LedgerOwner, endpoints: Sequence[str], start_ms: int
     ) -> Self:
         """Read the logs since a time; none without `endpoints`. Errors: those of `chain_moves`."""
         history, accounts = cls(), list(owner.accounts)
@@ -72,12 +72,12 @@ class VaultHistory:
         return [one for one in found if one.time_ms < before_ms]
 
 
-async def _was_credited(viewer: Viewer, refund: ChainMove) -> bool:
+async def _was_credited(viewer: BaseViewer, refund: ChainMove) -> bool:
     """The vault also refunds a deposit that was credited after the last final rollup block."""
     return refund.number < (await viewer.holdings(refund.account, pnl_days=0)).entries_consumed
 
 
-def _entry(viewer: Viewer, owner: LedgerOwner, move: ChainMove) -> LedgerEntry:
+def _entry(viewer: BaseViewer, owner: LedgerOwner, move: ChainMove) -> LedgerEntry:
     """A move as a node would list it."""
     token, account = viewer.known_tokens[move.token], owner.accounts.get(move.account, "")
     units, reference = -move.units, f"to 0x{move.account.hex()}"

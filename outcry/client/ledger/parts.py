@@ -1,6 +1,6 @@
-"""What a feature adds to a ledger on the owner's device; see `Namespace._ledger_part`."""
+"""What a feature adds to a ledger on the owner's device; see `Hooks._ledger_part`."""
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from decimal import Context, Decimal
 from typing import Final, NamedTuple
 
@@ -24,6 +24,16 @@ class LedgerPart(NamedTuple):
     entries: Sequence[LedgerEntry] = ()
     amend: Callable[[LedgerEntry], LedgerEntry] = lambda entry: entry
     warnings: Sequence[str] = ()
+
+
+class Device(NamedTuple):
+    """An owner's `wallet`, and a reader of the holdings that only its device knows.
+
+    `unrealised` gets the other parts and a time, and returns what those parts have not booked.
+    """
+
+    wallet: Wallet
+    unrealised: Callable[[Sequence[LedgerPart], int], Awaitable[LedgerPart]]
 
 
 class Remainder:

@@ -8,33 +8,30 @@ from importlib import import_module
 from operator import attrgetter
 from typing import TYPE_CHECKING, Final, NamedTuple, Self
 
-from outcry.answers.ledger import LEDGER, LedgerEntry, LedgerPage, unrealised_entry
-from outcry.client.amounts import text
+from outcry.answers.ledger import LEDGER, LedgerEntry, LedgerPage
 from outcry.client.faults import NOT_FOUND, NodeMisbehaved, NoLedger, RefusedByNode
-from outcry.client.holdings.complete import with_device_parts
 from outcry.client.ledger.chain import VaultHistory
 from outcry.client.ledger.formats import moment_of
-from outcry.client.ledger.parts import LedgerOwner, LedgerPart, Remainder
+from outcry.client.ledger.parts import Device, LedgerOwner, LedgerPart, Remainder
 from outcry.exchange.due import NEVER
 from outcry.primitives.text.times import Time, read_time
 
 if TYPE_CHECKING:
     from collections.abc import AsyncGenerator, AsyncIterator, Sequence
+    from contextlib import AbstractAsyncContextManager
 
-    from outcry.client.trader import Trader
-    from outcry.client.viewer import Viewer
+    from outcry.client.base_viewer import BaseViewer
 
 PAGE_ROWS: Final = 1_000
 _TIME: Final = attrgetter("time_ms")
 
 
 class LedgerRequest(NamedTuple):
-    """The options of `Viewer.ledger`."""
+    """The period of a ledger, and the endpoints of the chain."""
 
     start: Time | None
     end: Time | None
     evm: str | Sequence[str]
-    partial: bool
 
 
 class OwnerLedger:
@@ -68,21 +65,27 @@ class OwnerLedger:
 
 @asynccontextmanager
 async def open_ledger(
-    given: Viewer, address: bytes, trader: Trader | None, request: LedgerRequest
+    history: AbstractAsyncContextManager[BaseViewer],
+    address: bytes,
+    device: Device | None,
+    request: LedgerRequest,
 ) -> AsyncIterator[OwnerLedger]:
-    """Read a ledger, with the parts of the `trader`'s wallet. Errors: see `Viewer.ledger`."""
-    start, end, evm, partial = request
+    """Read a ledger from the node that `history` connects to, with the parts of a `device`.
+
+    Errors: see `Viewer.ledger`.
+    """
+    start, end, evm = request
     period = range(
         0 if start is None else read_time(start), NEVER if end is None else read_time(end)
     )
-    async with given.complete_history(start_ms=start, partial=partial) as viewer:
+    async with history as viewer:
         first = await _page(viewer, address, None)
         known = await viewer.accounts_of(address)
         accounts = {bytes.fromhex(one.address[2:]): str(one.subaccount) for one in known}
-        owner = LedgerOwner({address: "0"} | accounts, None if trader is None else trader.wallet)
+        owner = LedgerOwner({address: "0"} | accounts, None if device is None else device.wallet)
         parts = await _parts(viewer, owner)
-        if trader is not None and first.time_ms in period:
-            parts.insert(0, await _unrealised(trader, parts, first.time_ms))
+        if device is not None and first.time_ms in period:
+            parts.insert(0, await device.unrealised(parts, first.time_ms))
         endpoints = [evm] if isinstance(evm, str) else evm
         vault = await VaultHistory.read(viewer, owner, endpoints, period.start)
         warnings = [warning for part in parts for warning in part.warnings]
@@ -100,7 +103,7 @@ async def open_ledger(
             yield OwnerLedger(viewer.endpoints[0], entries, period, warnings)
 
 
-async def _parts(viewer: Viewer, owner: LedgerOwner) -> list[LedgerPart]:
+async def _parts(viewer: BaseViewer, owner: LedgerOwner) -> list[LedgerPart]:
     parts = [part for one in viewer._namespaces() if (part := await one._ledger_part(owner))]
     if owner.wallet and (folder := owner.wallet.store("swaps").folder) and folder.is_dir():
         routing = import_module("outcry.routing.ledger")  # which stands above `client`
@@ -108,33 +111,14 @@ async def _parts(viewer: Viewer, owner: LedgerOwner) -> list[LedgerPart]:
     return parts
 
 
-async def _earlier_entries(viewer: Viewer, owner: LedgerOwner, end_ms: int) -> list[LedgerEntry]:
+async def _earlier_entries(
+    viewer: BaseViewer, owner: LedgerOwner, end_ms: int
+) -> list[LedgerEntry]:
     found = [entry for one in viewer._namespaces() for entry in await one._earlier_entries(owner)]
     return [entry for entry in found if entry.time_ms < end_ms]
 
 
-async def _unrealised(trader: Trader, parts: Sequence[LedgerPart], time_ms: int) -> LedgerPart:
-    """The holdings that only the device knows, less what the entries of `parts` have booked."""
-    public = await trader.holdings(trader.wallet.account, pnl_days=0)
-    found = await with_device_parts(trader, public)
-    rows = [
-        (row.place, row.symbol, text(row.units, trader.known_tokens[row.token]))
-        for row in found.holdings[len(public.holdings) :]
-    ]
-    transit = Remainder(row[1:] for row in rows if row[0] == "transit")
-    private = Remainder(row[1:] for row in rows if row[0] != "transit")
-    for entry in (entry for part in parts for entry in part.entries):
-        private.subtract(entry)
-    entries = [
-        unrealised_entry(time_ms, "notes", *one, "shares and debts") for one in private.amounts()
-    ]
-    entries += [
-        unrealised_entry(time_ms, "transit", *one, "on the chain") for one in transit.amounts()
-    ]
-    return LedgerPart(entries, warnings=found.unread)
-
-
-async def _page(viewer: Viewer, address: bytes, cursor: str | None) -> LedgerPage:
+async def _page(viewer: BaseViewer, address: bytes, cursor: str | None) -> LedgerPage:
     try:
         owner = f"0x{address.hex()}"
         return await viewer.query(LEDGER, address=owner, limit=PAGE_ROWS, cursor=cursor)
@@ -145,7 +129,7 @@ async def _page(viewer: Viewer, address: bytes, cursor: str | None) -> LedgerPag
 
 
 async def _listed(
-    viewer: Viewer, address: bytes, page: LedgerPage
+    viewer: BaseViewer, address: bytes, page: LedgerPage
 ) -> AsyncGenerator[LedgerEntry, None]:
     """The entries of this page and of all that follow."""
     cursors = set[str]()

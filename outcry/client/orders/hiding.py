@@ -41,7 +41,7 @@ from outcry.exchange.types.genesis import Market
 from outcry.primitives.codec import AMOUNT_MAX
 
 if TYPE_CHECKING:
-    from outcry.client.trader import Trader
+    from outcry.client.base_trader import BaseTrader
 
 log = get_logger(__name__)
 
@@ -68,7 +68,9 @@ def hide(order: Place, account: bytes, network: bytes, market: Market) -> tuple[
     return Commit(order.market, name, least_bonds(order, market)), Reveal(order, salt)
 
 
-async def commit_to(trader: "Trader", action: Commit, newest: Callable[[bytes], bytes]) -> bytes:
+async def commit_to(
+    trader: "BaseTrader", action: Commit, newest: Callable[[bytes], bytes]
+) -> bytes:
     """Send a commitment, and wait until it has been executed; the id of its envelope.
 
     `newest` tells which envelope was signed in place of another one, if any.
@@ -129,7 +131,7 @@ async def wait_closed(viewer: Viewer, market: Market) -> bool:
     return False
 
 
-async def send_reveal(trader: "Trader", action: Reveal) -> Submission:
+async def send_reveal(trader: "BaseTrader", action: Reveal) -> Submission:
     """Have a node accept what reveals an order. The time for it passes with blocks only, so this is
     tried again while no node can be reached. Errors: those of `batch`.
     """

@@ -2,11 +2,11 @@
 
 from outcry.answers.orders import OfferView, PrivateTradeView
 from outcry.client.amounts import Amount
+from outcry.client.base_viewer import ROWS_DEFAULT
 from outcry.client.envelopes.submission import Submission
 from outcry.client.orders.placing import Orders
-from outcry.client.queries.term_sheets import offer_sheet
+from outcry.client.queries.sheet_reading import offer_sheet
 from outcry.client.terms.guard import TermsGuard
-from outcry.client.viewer import ROWS_DEFAULT
 from outcry.exchange.types.actions import Accept, Offer, Side
 
 

@@ -31,8 +31,8 @@ from outcry.client.envelopes.refusals import (
     subaccount_option,
 )
 from outcry.client.envelopes.submission import EXECUTED, NONCE_USED, Submission
+from outcry.client.hooks import Hooks
 from outcry.client.logs import get_logger
-from outcry.client.namespace import Namespace
 from outcry.client.orders.joined import is_joined, own_orders, own_status
 from outcry.client.orders.renewal import Renewing
 from outcry.client.orders.results import OrderResult, PlacedOrder
@@ -375,7 +375,7 @@ class Outcomes(Renewing):
                     return f"order {wanted!r} in {market} belongs to {name}", advice
         return None
 
-    async def _find_removable(self, token: int, but: Namespace | None = None) -> Removable | None:
+    async def _find_removable(self, token: int, but: Hooks | None = None) -> Removable | None:
         """The tokens that a feature other than `but` can free at once."""
         for namespace in self._namespaces():
             if type(namespace) is not type(but) and (found := await namespace._removable(token)):
@@ -383,7 +383,7 @@ class Outcomes(Renewing):
         return None
 
     async def _shortfall(
-        self, token: int, units: int, into: Namespace | None = None, *, is_withdrawal: bool = False
+        self, token: int, units: int, into: Hooks | None = None, *, is_withdrawal: bool = False
     ) -> tuple[str, str]:
         """How far the free balance falls short of `units`, and the command that brings the rest.
 

@@ -2,8 +2,9 @@
 
 from outcry.answers.accounts import BalanceView
 from outcry.answers.orders import ParentOrderView, WaitingOrderView
+from outcry.client.base_viewer import ROWS_DEFAULT
 from outcry.client.transport.pages import span_parameters
-from outcry.client.viewer import ROWS_DEFAULT, Viewer
+from outcry.client.viewer import Viewer
 from outcry.client.views import FillView, OrderList, OrderView
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.primitives.secp256k1 import checksum_address

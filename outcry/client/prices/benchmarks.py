@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, Final
 
 from outcry.answers.holdings import REFERENCE_PRICES, ReferencePrice
 from outcry.client.faults import NodeUnreachable, RefusedByNode
-from outcry.client.namespace import Namespace
 from outcry.client.prices.price_check import Benchmark, PriceCheck, compare_trade
 from outcry.primitives.amounts import to_tokens
 
@@ -15,18 +14,18 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from outcry.client.amounts import Denomination, Grid
-    from outcry.client.viewer import Viewer
+    from outcry.client.base_viewer import BaseViewer
     from outcry.exchange.types.genesis import Token
 
 INDEX_AGE_MS_MAX: Final = 600_000  # an older index is only the last known price
 
 
 async def read_reference(
-    viewer: Viewer, base: Denomination, quote: Denomination
+    viewer: BaseViewer, base: Denomination, quote: Denomination
 ) -> Benchmark | None:
     """The reference price of one of the network's tokens in another, if a node has both."""
     try:
-        listed = await Namespace(viewer)._query(REFERENCE_PRICES)
+        listed = await viewer.query(REFERENCE_PRICES)
     except (NodeUnreachable, RefusedByNode):  # no trade depends on a node's history or release
         return None
     prices = {one.symbol: one for one in listed.prices}
@@ -38,7 +37,7 @@ async def read_reference(
 
 
 async def check_order(
-    viewer: Viewer,
+    viewer: BaseViewer,
     grid: Grid,
     book: tuple[Sequence[tuple[int, int]], Sequence[tuple[int, int]]],
     lots: int,
@@ -67,7 +66,7 @@ async def check_order(
     return compare_trade(*symbols, tick * cost / traded, size, [reference, market])
 
 
-def market_pair(viewer: Viewer, first: Token, second: Token) -> tuple[Token, Token]:
+def market_pair(viewer: BaseViewer, first: Token, second: Token) -> tuple[Token, Token]:
     """Two tokens as base and quote: as their oldest market has them, or else as they are given."""
     for market in viewer._known.spot_markets().values():
         pair = viewer.known_tokens[market.base], viewer.known_tokens[market.quote]
@@ -88,7 +87,7 @@ def whole(units: int, token: Denomination) -> Fraction:
     return Fraction(to_tokens(units, token.decimals))
 
 
-async def _read_index(viewer: Viewer, grid: Grid) -> Benchmark | None:
+async def _read_index(viewer: BaseViewer, grid: Grid) -> Benchmark | None:
     try:
         found = await viewer.perpetuals.market(grid.symbol)
     except (NodeUnreachable, RefusedByNode):

@@ -43,7 +43,7 @@ from outcry.exchange.types.genesis import PPM
 
 if TYPE_CHECKING:
     from outcry.client.amounts import Grid
-    from outcry.client.viewer import Viewer
+    from outcry.client.base_viewer import BaseViewer
     from outcry.client.views import AccountView
 
 ROOM_PPM: Final = 50_000  # from a trusted price to the limit of a market order or a conversion
@@ -100,7 +100,7 @@ class Limits:
 
     def __init__(
         self,
-        viewer: Viewer,
+        viewer: BaseViewer,
         height: Callable[[], Awaitable[int]],
         is_development: Callable[[], Awaitable[bool]] = _is_unknown,
     ) -> None:

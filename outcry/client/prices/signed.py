@@ -24,7 +24,7 @@ from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, margin_token
 from outcry.primitives.codec import UNDECODABLE
 
 if TYPE_CHECKING:
-    from outcry.client.viewer import Viewer
+    from outcry.client.base_viewer import BaseViewer
 
 log = get_logger(__name__)
 
@@ -56,7 +56,7 @@ class SignedPrices:
 
     _jumps: ClassVar[int] = 0
 
-    def __init__(self, viewer: Viewer, height: Callable[[], Awaitable[int]]) -> None:
+    def __init__(self, viewer: BaseViewer, height: Callable[[], Awaitable[int]]) -> None:
         """`height` gives one that the nodes have reported lately."""
         self._viewer, self._height = viewer, height
         self._marks: Marks | None = None

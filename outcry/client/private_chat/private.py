@@ -29,7 +29,7 @@ from outcry.primitives.ipfs.cid import from_text, to_text
 from outcry.primitives.text.human_text import composed, harmless, same_words
 
 if TYPE_CHECKING:
-    from outcry.client.trader import Trader
+    from outcry.client.base_trader import BaseTrader
 
 FILE_PART_BYTES = 65_536  # of a file are read at a time
 
@@ -60,7 +60,7 @@ class Private:
     A room is `+friends` for a group, and `@alice` or `@0x…` for direct messages.
     """
 
-    def __init__(self, trader: "Trader", me: Identity, keeper: Keeper) -> None:
+    def __init__(self, trader: "BaseTrader", me: Identity, keeper: Keeper) -> None:
         self._trader = trader
         self._me = me
         self._keeper = keeper
@@ -294,7 +294,7 @@ class Private:
 
 @asynccontextmanager
 async def open_private(
-    trader: "Trader", nodes: Nodes, validators: Validators, me: Identity, path: Path
+    trader: "BaseTrader", nodes: Nodes, validators: Validators, me: Identity, path: Path
 ) -> AsyncIterator[Private]:
     """See `Trader.private`. It has its own connections, on which no sign-in names the owner."""
     async with aclosing(Nodes(nodes.endpoints)) as anonymous:

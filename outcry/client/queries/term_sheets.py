@@ -1,8 +1,5 @@
 """Term sheets: what a number in a signature stands for, in figures that a person can compare.
 
-    sheet = await read_sheet(viewer, "XOM-USD2")      # None if the genesis has the terms
-    print(sheet, sheet.fingerprint)
-
 A subject is the symbol of a market or token, or `KIND:KEY`. A feature adds kinds with the
 `sheet_readers` of its declaration.
 """
@@ -10,23 +7,18 @@ A subject is the symbol of a market or token, or `KIND:KEY`. A feature adds kind
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Iterator
-from functools import cache
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Any, Final
 
 import msgspec
 
 from outcry.client import amounts
 from outcry.client.faults import NodeMisbehaved, UnknownSymbol
-from outcry.exchange.types.faults import UnknownOffer
-from outcry.features.parts.client import ClientPart
 from outcry.primitives.amounts import to_tokens
 from outcry.primitives.hashing import digest
 from outcry.primitives.secp256k1 import checksum_address
 
 if TYPE_CHECKING:
-    from outcry.answers.orders import OfferView
     from outcry.client.markets.known_tokens import KnownTokens
-    from outcry.client.viewer import Viewer
     from outcry.exchange.types.genesis import Market
 
 FINGERPRINT_BYTES: Final = 16  # a thief chooses both the true terms and the false ones
@@ -35,8 +27,8 @@ KEY_DIGITS_MAX: Final = 18  # a longer number in a subject: E461
 
 PAYOUT_FEE: Final = "payout-fee"
 
-SheetReader = Callable[["Viewer", str], Awaitable["TermSheet | None"]]
-"""Asks a node for the sheet of a subject, given its key."""
+SheetReader = Callable[[Any, str], Awaitable["TermSheet | None"]]
+"""Asks a node for the sheet of a subject, given a `Viewer` and the subject's key."""
 
 
 class TermSheet(msgspec.Struct, frozen=True):
@@ -91,35 +83,6 @@ class ShownSheets(dict[str, TermSheet]):
             del self[next(iter(self))]
 
 
-async def read_sheet(viewer: Viewer, subject: str) -> TermSheet | None:
-    """The sheet of a subject; None if the genesis has its terms. Errors: `UnknownSymbol`."""
-    kind, has_key, key = subject.strip().partition(":")
-    if has_key:
-        if kind.lower() not in _readers():
-            raise UnknownSymbol("kind of terms", kind, list(_readers()))
-        return await _readers()[kind.lower()](viewer, key)
-    await viewer.markets()
-    if kind.upper() in viewer.known_tokens.symbols():
-        return token_sheet(viewer.known_tokens, viewer.known_tokens.find(kind)[0])
-    return market_sheet(viewer, viewer._known.find(kind)[0])
-
-
-def market_sheet(viewer: Viewer, number: int) -> TermSheet | None:
-    """The sheet of a known market; None if the genesis has its terms and its number."""
-    if number not in viewer._known.later:
-        return None
-    market, perpetual = viewer._known[number], viewer._known.terms(number)
-    if perpetual is None:
-        return spot_sheet(viewer.known_tokens, number, market)
-    grid = viewer.grid(market.symbol)
-    figures = {
-        "kind": "perpetual",
-        "size step": f"{grid.size_text(1)} {grid.base.symbol}",
-        "price step": f"{grid.price_text(1)} {grid.quote.symbol}",
-    }
-    return TermSheet(market.symbol, figures, f"market {number}")
-
-
 def spot_sheet(tokens: KnownTokens, number: int, market: Market) -> TermSheet:
     """The sheet of a later spot market."""
     base, quote = tokens[market.base], tokens[market.quote]
@@ -158,42 +121,8 @@ def payout_fee_sheet(tokens: KnownTokens, number: int) -> TermSheet | None:
     return TermSheet(f"{PAYOUT_FEE}:{token.symbol}", {"each withdrawal pays": fee}, can_change=True)
 
 
-def offer_sheet(viewer: Viewer, offer: OfferView) -> TermSheet:
-    """The sheet of a private offer. Its acceptance names neither a side nor a price."""
-    grid = viewer.grid(offer.market)
-    figures = {
-        "from": offer.owner,
-        "in": grid.symbol,
-        "you sell at" if offer.side == "buy" else "you buy at": grid.price_text(offer.price),
-    }
-    parts = tuple(filter(None, [market_sheet(viewer, grid.market)]))
-    return TermSheet(f"offer:{offer.to.lower()}:{offer.offer}", figures, parts=parts)
-
-
 def number_in(kind: str, key: str) -> int:
     """The key of a subject such as "outcome:7". Errors: `UnknownSymbol`."""
     if not (key.isascii() and key.isdigit() and len(key) <= KEY_DIGITS_MAX):
         raise UnknownSymbol(kind, key, [])
     return int(key)
-
-
-async def _read_payout_fee(viewer: Viewer, symbol: str) -> TermSheet | None:
-    await viewer.markets()
-    return payout_fee_sheet(viewer.known_tokens, viewer.known_tokens.find(symbol)[0])
-
-
-async def _read_offer(viewer: Viewer, key: str) -> TermSheet:
-    from outcry.client.wallet import parse_address
-
-    account, _, number = key.partition(":")
-    await viewer.markets()
-    for offer in await viewer.account_offers(parse_address(account)):
-        if offer.offer == number_in("offer", number):
-            return offer_sheet(viewer, offer)
-    raise UnknownOffer(f"this account has no offer {number}; see: outcry offer list")
-
-
-@cache
-def _readers() -> dict[str, SheetReader]:
-    readers: dict[str, SheetReader] = {PAYOUT_FEE: _read_payout_fee, "offer": _read_offer}
-    return readers | dict(ClientPart.gather(lambda part: part.sheet_readers))

@@ -18,6 +18,7 @@ from outcry.client.evm.network_pin import NetworkPin
 from outcry.client.faults import ClientFault, RecordUnusable, RefusedByNode
 from outcry.client.logs import get_logger
 from outcry.client.queries import term_sheets as sheets
+from outcry.client.queries.sheet_reading import market_sheet
 from outcry.client.queries.term_sheets import TermSheet
 from outcry.client.terms.faults import TermsContradicted, TermsUnconfirmed
 from outcry.client.terms.records import TermRecords
@@ -115,7 +116,7 @@ class TermsGuard:
             number
             for number in self._viewer._known.later.intersection(chain.from_iterable(routes))
             if (MARKET, number) not in self._confirmed
-            and not self._has(sheets.market_sheet(self._viewer, number))
+            and not self._has(market_sheet(self._viewer, number))
         }
         return list(filter(unconfirmed.isdisjoint, routes)) or routes
 
@@ -176,7 +177,7 @@ class TermsGuard:
         if kind == MARKET:
             if not viewer._known.has_number(number):
                 return  # the program has it from elsewhere
-            sheet = sheets.market_sheet(viewer, number)
+            sheet = market_sheet(viewer, number)
         elif kind == TOKEN:
             if number not in viewer.known_tokens:
                 return
@@ -198,7 +199,7 @@ class TermsGuard:
 
     def _check_cancelled(self, market: int) -> None:
         """Under a false number, a cancellation would end the stop losses of another market."""
-        if sheet := sheets.market_sheet(self._viewer, market):
+        if sheet := market_sheet(self._viewer, market):
             self.records.check_number(sheet.alone)
 
     def _returns_home(self, action: Action) -> bool:

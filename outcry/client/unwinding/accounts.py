@@ -12,7 +12,7 @@ from outcry.client.unwinding.plans import TRANSIT
 from outcry.exchange.types.actions import Action, Cancel, CancelAll, Transfer
 
 if TYPE_CHECKING:
-    from outcry.client.trader import Trader
+    from outcry.client.base_trader import BaseTrader
 
 _UNPAID = {
     "signed": "its rollup block is not on the chain yet",
@@ -21,7 +21,7 @@ _UNPAID = {
 }
 
 
-async def _orders(draft: Draft) -> None:
+async def _orders(draft: Draft[BaseTrader]) -> None:
     for number, trader in draft.accounts.items():
         if await _cancellations(trader):
             units = draft.take(number, "orders", "", *trader.symbols())
@@ -30,11 +30,11 @@ async def _orders(draft: Draft) -> None:
             draft.free[number].update(units)
 
 
-async def _cancel(trader: Trader) -> None:
+async def _cancel(trader: BaseTrader) -> None:
     await execute(trader, *await _cancellations(trader))
 
 
-async def _cancellations(trader: Trader) -> list[Action]:
+async def _cancellations(trader: BaseTrader) -> list[Action]:
     """Cancel all but the exits of positions, which protect whatever the book cannot close."""
     if not (markets := await trader._order_markets()):
         return []
@@ -53,7 +53,7 @@ async def _cancellations(trader: Trader) -> list[Action]:
     return actions
 
 
-async def _subaccounts(draft: Draft) -> None:
+async def _subaccounts(draft: Draft[BaseTrader]) -> None:
     for number, trader in draft.accounts.items():
         draft.free[number].update(draft.take(number, "balance"))
         may_gain = not draft.has_all_rows and any(
@@ -65,12 +65,12 @@ async def _subaccounts(draft: Draft) -> None:
             draft.free[0].update(units)
 
 
-async def _empty(trader: Trader) -> None:
+async def _empty(trader: BaseTrader) -> None:
     balances = await trader.all_balances()
     await execute(trader, *(Transfer(one.token, one.free, 0) for one in balances if one.free))
 
 
-async def _withdrawals(draft: Draft) -> None:
+async def _withdrawals(draft: Draft[BaseTrader]) -> None:
     trader = draft.trader
     draft.free[0].update(draft.take(0, "balance"))
     for token, units in sorted((+draft.free[0]).items()):
@@ -90,11 +90,11 @@ async def _withdrawals(draft: Draft) -> None:
         draft.receives[token] += units - action.fee
 
 
-async def _withdraw(trader: Trader, symbol: str, amount: str, fee: int | None) -> None:
+async def _withdraw(trader: BaseTrader, symbol: str, amount: str, fee: int | None) -> None:
     await trader.confirm(await trader.withdraw(symbol, amount, fee=fee))
 
 
-async def _delays(draft: Draft) -> None:
+async def _delays(draft: Draft[BaseTrader]) -> None:
     """Name the planned withdrawals that the next rollup block would not pay at once."""
     for token, units in sorted((+draft.free[0]).items()):
         wait = await draft.trader.withdrawal_wait(*draft.amount(token, units))
@@ -108,7 +108,7 @@ async def _delays(draft: Draft) -> None:
             draft.wait(0, TRANSIT, "planned withdrawal", {token: units}, reason, until_ms)
 
 
-async def _claims(draft: Draft) -> None:
+async def _claims(draft: Draft[BaseTrader]) -> None:
     trader, chain, units = draft.trader, draft.trader._chain, Counter[int]()
     payable: list[ClaimView] = []
     for claim in await trader.withdrawals(later=True):
@@ -127,7 +127,7 @@ async def _claims(draft: Draft) -> None:
         draft.receives.update(units)
 
 
-async def _claim(trader: Trader, claims: list[ClaimView]) -> None:
+async def _claim(trader: BaseTrader, claims: list[ClaimView]) -> None:
     """Give validators time to send those that pay their fee, and claim the rest."""
     if sent := [claim for claim in claims if trader.is_sent(claim)]:
         await trader._wait_claimed(sent[0])

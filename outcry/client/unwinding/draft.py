@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from enum import IntEnum, auto
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Any, Final, Generic, NamedTuple, Protocol, TypeAlias, TypeVar
 
 from outcry.answers.holdings import HoldingRow
 from outcry.client import amounts
@@ -14,7 +14,8 @@ from outcry.client.unwinding.plans import PlannedStep, Task, WaitingMoney
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, Action
 
 if TYPE_CHECKING:
-    from outcry.client.trader import Trader
+    from outcry.client.envelopes.submission import Submission
+    from outcry.client.markets.known_tokens import KnownTokens
 
 Units: TypeAlias = Mapping[int, int]
 """Units by token."""
@@ -23,6 +24,17 @@ Stages: TypeAlias = Callable[[str, int, int], None]
 
 NOTHING: Final[Units] = MappingProxyType({})
 CLAIM_GAS: Final = 100_000  # the table in docs/internals/vault.md, rounded up
+
+
+class _Trader(Protocol):
+    known_tokens: KnownTokens
+
+    async def batch(self, actions: Sequence[Action], /) -> Submission: ...
+
+    async def confirm(self, submission: Submission, /) -> object: ...
+
+
+T = TypeVar("T", bound=_Trader)
 
 
 class Stage(IntEnum):
@@ -46,11 +58,11 @@ class Planner(NamedTuple):
 
     stage: Stage
     places: tuple[str, ...]
-    plan: Callable[[Draft], Awaitable[None]]
+    plan: Callable[[Draft[Any]], Awaitable[None]]
     outlasts_closing: bool = False
 
 
-class Draft:
+class Draft(Generic[T]):
     """The steps and waits so far.
 
     accounts  a trader for each of the owner's accounts, by number
@@ -59,9 +71,9 @@ class Draft:
     shared    what several planners use, by its class
     """
 
-    def __init__(self, trader: Trader, time_ms: int, progress: Stages) -> None:
+    def __init__(self, trader: T, time_ms: int, progress: Stages) -> None:
         self.trader, self.time_ms, self.progress = trader, time_ms, progress
-        self.accounts: dict[int, Trader] = {}
+        self.accounts: dict[int, T] = {}
         self.rows: list[HoldingRow] = []
         self.has_all_rows = True
         self.free: defaultdict[int, Counter[int]] = defaultdict(Counter)
@@ -71,7 +83,7 @@ class Draft:
         self.costs: Counter[int] = Counter()
         self.receives: Counter[int] = Counter()
 
-    def holders(self, *places: str) -> list[tuple[int, Trader]]:
+    def holders(self, *places: str) -> list[tuple[int, T]]:
         """Return the accounts that may have money in these places, with their numbers."""
         held = {row.subaccount for row in self.rows if row.place in places}
         return [one for one in self.accounts.items() if one[0] in held or not self.has_all_rows]
@@ -146,7 +158,7 @@ class Draft:
         return dict(self.amount(*one) for one in sorted(units.items()) if one[1])
 
 
-async def execute(trader: Trader, *actions: Action) -> None:
+async def execute(trader: _Trader, *actions: Action) -> None:
     """Have any number of actions executed. Errors: those of `batch` and `confirm`."""
     for first in range(0, len(actions), ACTIONS_ITEMS_MAX):
         await trader.confirm(await trader.batch(actions[first : first + ACTIONS_ITEMS_MAX]))

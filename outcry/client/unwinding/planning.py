@@ -24,7 +24,7 @@ from outcry.features.parts.client import ClientPart
 from outcry.primitives.faults import Fault
 
 if TYPE_CHECKING:
-    from outcry.client.trader import Trader
+    from outcry.client.base_trader import BaseTrader
 
 TEMPORARY_KEY_S: Final = 3_600  # later steps fail, and the next plan authorizes the key again
 
@@ -42,7 +42,9 @@ def planners() -> list[Planner]:
     return sorted(found, key=lambda one: one.stage)
 
 
-async def make_plan(trader: Trader, chosen: Sequence[Planner], progress: Stages) -> WithdrawalPlan:
+async def make_plan(
+    trader: BaseTrader, chosen: Sequence[Planner], progress: Stages
+) -> WithdrawalPlan:
     """Return the plan of some planners. One that fails becomes a wait.
 
     Its tasks leave out the payout, which is planned again once the amounts are known, unless only
@@ -81,7 +83,7 @@ async def make_plan(trader: Trader, chosen: Sequence[Planner], progress: Stages)
     )
 
 
-async def _consult(planner: Planner, draft: Draft) -> None:
+async def _consult(planner: Planner, draft: Draft[BaseTrader]) -> None:
     try:
         await planner.plan(draft)
     except Fault as fault:
@@ -94,12 +96,12 @@ def _why_unread(fault: Fault) -> str:
     return f"could not be read ({fault.code}): {'; '.join(fault.told())}"
 
 
-def _wait_for(draft: Draft, row: HoldingRow) -> None:
+def _wait_for(draft: Draft[BaseTrader], row: HoldingRow) -> None:
     what, units = row.item or row.place, {row.token: row.units}
     draft.wait(row.subaccount, row.place, what, units, row.locked or NO_STEP, row.until_ms)
 
 
-async def _accounts(trader: Trader) -> list[AccountView]:
+async def _accounts(trader: BaseTrader) -> list[AccountView]:
     """The owner's accounts. A wallet can have notes or proven balances without any."""
     try:
         return await trader.accounts()
@@ -109,7 +111,7 @@ async def _accounts(trader: Trader) -> list[AccountView]:
         return []
 
 
-async def _read_holdings(draft: Draft, views: list[AccountView]) -> None:
+async def _read_holdings(draft: Draft[BaseTrader], views: list[AccountView]) -> None:
     trader = draft.trader
     await trader.markets()  # rows may name markets and tokens that are new to this client
     try:
@@ -127,7 +129,7 @@ async def _read_holdings(draft: Draft, views: list[AccountView]) -> None:
         draft.wait(0, UNREAD, "further money", NOTHING, sentence)
 
 
-def _rows_of(trader: Trader, view: AccountView) -> Iterator[HoldingRow]:
+def _rows_of(trader: BaseTrader, view: AccountView) -> Iterator[HoldingRow]:
     """The holdings that the view of an account shows."""
     row = partial(HoldingRow, view.address, view.subaccount)
     for one in view.all_balances:
@@ -138,7 +140,7 @@ def _rows_of(trader: Trader, view: AccountView) -> Iterator[HoldingRow]:
         yield row("stake", "", *token, units, None, "until the validator has left", None)
 
 
-def _choose_key(draft: Draft, views: list[AccountView]) -> None:
+def _choose_key(draft: Draft[BaseTrader], views: list[AccountView]) -> None:
     """Sign with a temporary key if the trading key may not do everything.
 
     Its owner may have limited or revoked that key for a reason, so it never gets further rights.
@@ -168,7 +170,7 @@ def _choose_key(draft: Draft, views: list[AccountView]) -> None:
         draft.add(0, "key", "authorize a temporary key for these steps", authorize)
 
 
-async def _gas_wei(trader: Trader, gas: int) -> int | None:
+async def _gas_wei(trader: BaseTrader, gas: int) -> int | None:
     with suppress(ClientFault):
         return gas and gas * (await trader.chain._sending.fees())[FEE]
     return None

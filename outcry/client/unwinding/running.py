@@ -24,7 +24,7 @@ from outcry.client.unwinding.plans import (
 from outcry.primitives.faults import Fault
 
 if TYPE_CHECKING:
-    from outcry.client.trader import Trader
+    from outcry.client.base_trader import BaseTrader
 
 RECEIVE_POLL_S = 2.0
 
@@ -42,7 +42,7 @@ class Unwinding:
 
     def __init__(
         self,
-        trader: Trader,
+        trader: BaseTrader,
         on_step: Callable[[str], None] | None = None,
         progress: Stages | None = None,
     ) -> None:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from outcry.features.parts import Items, Part, nothing
 
 if TYPE_CHECKING:
-    from outcry.client.namespace import Namespace, TraderNamespace
+    from outcry.client.hooks import Hooks
     from outcry.client.queries.term_sheets import SheetReader
     from outcry.client.unwinding.draft import Planner
 
@@ -19,14 +19,14 @@ class ClientPart(Part):
     """A feature's part of the SDK.
 
     namespace      the name of its attribute on a client, if that is not the feature's own name
-    viewer         the class of that attribute on a `Viewer`
-    trader         its class on a `Trader`, if it differs
+    viewer         the `Namespace` in that attribute of a `Viewer`
+    trader         the `TraderNamespace` of a `Trader`, if the feature has one
     sheet_readers  the functions that read its term sheets, by the kind of their subject
     planners       its steps in withdrawing everything
     """
 
     namespace: str = ""
-    viewer: Callable[[], type[Namespace]] | None = None
-    trader: Callable[[], type[TraderNamespace]] | None = None
+    viewer: Callable[[], type[Hooks]] | None = None
+    trader: Callable[[], type[Hooks]] | None = None
     sheet_readers: Items[tuple[str, SheetReader]] = nothing
     planners: Items[Planner] = nothing

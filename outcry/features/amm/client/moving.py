@@ -1,10 +1,11 @@
 """The steps that take an owner's money out of liquidity pools."""
 
+from outcry.client.trader import Trader
 from outcry.client.unwinding.draft import Draft, Planner, Stage
 from outcry.features.amm.types.actions import RemoveLiquidity, SetCover
 
 
-async def _plan(draft: Draft) -> None:
+async def _plan(draft: Draft[Trader]) -> None:
     for number, trader in draft.holders("pool"):
         own = await trader.liquidity.account(trader.address)
         for one in own.positions:

@@ -2,13 +2,14 @@
 
 from msgspec.structs import replace
 
+from outcry.client.trader import Trader
 from outcry.client.unwinding.draft import Draft, Planner, Stage
 from outcry.features.crosschain.types.actions import SetSolverBond
 
 _FINISH = "finish it with: outcry crosschain resume"
 
 
-async def _plan(draft: Draft) -> None:
+async def _plan(draft: Draft[Trader]) -> None:
     draft.rows = [
         replace(row, locked=f"{row.locked}; {_FINISH}") if row.place == "lock" else row
         for row in draft.rows

@@ -32,8 +32,8 @@ from outcry.primitives import codec
 
 if TYPE_CHECKING:
     from outcry.answers.ledger import LedgerEntry
+    from outcry.client.hooks import Staying
     from outcry.client.ledger.parts import LedgerOwner, LedgerPart
-    from outcry.client.moving import Staying
     from outcry.client.wallet import Wallet
 
 PAGES_MAX: Final = 100  # of one list from one node; the rest is left out
@@ -239,7 +239,7 @@ class CrosschainViewer(Namespace):
         return [one for text in page.requests if (one := decoded(RelayedRequest, text))], page.next
 
     async def _staying(self, wallet: "Wallet", /) -> "list[Staying]":
-        from outcry.client.moving import Staying
+        from outcry.client.hooks import Staying
 
         return [
             Staying(f"the cross-chain swap {_hex(seen.lock.id)}", ["outcry crosschain resume"])

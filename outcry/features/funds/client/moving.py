@@ -1,14 +1,11 @@
-"""The steps that free an owner's tickets and shares, and what a move leaves without them."""
+"""The steps that free an owner's tickets and shares."""
 
 from collections import Counter
 from functools import partial
 
-from outcry.client.faults import NOT_FOUND, RefusedByNode
-from outcry.client.moving import Staying
+from outcry.client.trader import Trader
 from outcry.client.unwinding.draft import Draft, Planner, Stage
 from outcry.client.unwinding.plans import BELOW_FEE
-from outcry.client.viewer import Viewer
-from outcry.client.wallet import Wallet
 from outcry.features.funds.lib.planning import redemption_parts
 from outcry.features.funds.types.actions import CancelTicket
 from outcry.features.funds.types.responses import FundView
@@ -17,23 +14,7 @@ from outcry.features.notes.client.moving import PlannedNotes, planned_notes
 _LINKED = "the times and amounts of these steps link your shares of funds to this account"
 
 
-async def staying(viewer: Viewer, wallet: Wallet) -> list[Staying]:
-    """A wallet's shares of funds. Errors: those of a `ShieldedWallet`."""
-    try:
-        if not any(fund.shares for fund in await viewer.funds.all()):
-            return []
-    except RefusedByNode as fault:
-        if fault.code != NOT_FOUND:
-            raise
-        return []
-    held = {one.fund.fund: one.shares for one in await viewer.notes.wallet(wallet).fund_holdings()}
-    return [
-        Staying(f"notes hold {shares} shares of fund {fund}", [f"outcry fund redeem {fund} all"])
-        for fund, shares in held.items()
-    ]
-
-
-async def _tickets(draft: Draft) -> None:
+async def _tickets(draft: Draft[Trader]) -> None:
     for number, trader in draft.holders("fund"):
         for one in await trader.funds.tickets():
             item = f"ticket {one.ticket} for fund {one.fund}"
@@ -41,13 +22,13 @@ async def _tickets(draft: Draft) -> None:
             draft.release(number, "fund", f"cancel {item}", units, CancelTicket(one.ticket))
 
 
-async def _shares(draft: Draft) -> None:
+async def _shares(draft: Draft[Trader]) -> None:
     if (notes := await planned_notes(draft)) is not None:
         for one in await notes.wallet.fund_holdings():
             await _plan_redemption(draft, notes, one.fund)
 
 
-async def _plan_redemption(draft: Draft, notes: PlannedNotes, fund: FundView) -> None:
+async def _plan_redemption(draft: Draft[Trader], notes: PlannedNotes, fund: FundView) -> None:
     """Redeem the parts that are worth their fee, as far as the fund's daily limit allows."""
     tokens, item = (fund.base_token, fund.quote_token), f"shares of fund {fund.fund}"
     async with notes.wallet._looking() as wallet:

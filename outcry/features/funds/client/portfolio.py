@@ -1,5 +1,7 @@
 """A wallet's shares of funds among its holdings, as the tokens that they would bring."""
 
+from functools import partial
+
 from outcry.answers.holdings import OwnerHoldings
 from outcry.client.holdings.device import DeviceHolding, DevicePart
 from outcry.client.trader import Trader
@@ -18,4 +20,6 @@ async def _shares(trader: Trader, _public: OwnerHoldings) -> list[DeviceHolding]
     ]
 
 
-PARTS = [DevicePart("shares of funds", _shares)]
+def device_parts(trader: Trader) -> list[DevicePart]:
+    """Return the parts of an owner's holdings that only its device can read."""
+    return [DevicePart("shares of funds", partial(_shares, trader))]

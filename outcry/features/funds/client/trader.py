@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
+from outcry.client.holdings.device import DevicePart
 from outcry.client.namespace import TraderNamespace
 from outcry.features.funds.client.viewer import SLIPPAGE_PERCENT, FundsViewer
 from outcry.features.funds.types.actions import CancelTicket
@@ -78,3 +79,8 @@ class FundsTrader(FundsViewer, TraderNamespace):
     async def release(self, fund: int, shares: Amount) -> Submission:
         """Release the rest of a queue's allocation. Only the treasury can call this."""
         return await self.allocate(fund, shares)
+
+    def _holdings(self) -> list[DevicePart]:
+        from outcry.features.funds.client.portfolio import device_parts
+
+        return device_parts(self._client)

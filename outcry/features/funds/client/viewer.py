@@ -28,8 +28,7 @@ from outcry.features.funds.types.responses import (
 from outcry.primitives.liquidity.arithmetic import POOL_TICKS_MAX
 
 if TYPE_CHECKING:
-    from outcry.client.holdings.device import DevicePart
-    from outcry.client.moving import Staying
+    from outcry.client.hooks import Staying
     from outcry.client.wallet import Wallet
     from outcry.exchange.types.actions import Action
     from outcry.features.funds.types.actions import Allocate
@@ -116,13 +115,8 @@ class FundsViewer(Namespace):
         """
         return vault_transaction(self._client.genesis, actions)
 
-    def _holdings(self) -> list[DevicePart]:
-        from outcry.features.funds.client.portfolio import PARTS
-
-        return PARTS
-
     async def _staying(self, wallet: Wallet) -> list[Staying]:
-        from outcry.features.funds.client.moving import staying
+        from outcry.features.funds.client.staying import staying
 
         return await staying(self._client, wallet)
 

@@ -1,24 +1,18 @@
-"""The steps that end an owner's bids, lending and loans, and what a move leaves without them."""
+"""The steps that end an owner's bids, lending and loans."""
 
 from functools import partial
 from typing import Final
 
-from outcry.client import amounts
-from outcry.client.moving import Staying
+from outcry.client.trader import Trader
 from outcry.client.transport.polling import poll
 from outcry.client.unwinding.draft import Draft, Planner, Stage
 from outcry.client.unwinding.plans import BELOW_FEE
-from outcry.client.viewer import Viewer
-from outcry.client.wallet import Wallet
 from outcry.features.loans.rules.terms import loan_terms
 from outcry.features.loans.types.actions import Bid
-from outcry.features.loans.types.errors import NoLoans
 from outcry.features.loans.types.responses import LoansView, PledgeView
-from outcry.features.notes.client.faults import NoPool
 from outcry.features.notes.client.moving import PlannedNotes, planned_notes, spend_all
 from outcry.features.notes.lib.changes import standard_parts
 from outcry.features.notes.lib.positions import OwnPosition
-from outcry.primitives.faults import Fault
 from outcry.primitives.notes import cover
 
 INTEREST_PARTS: Final = 1_000  # one in so many of a debt is set aside for interest until its step
@@ -27,42 +21,7 @@ SHIELDED_DEADLINE_S: Final = 60.0  # until the log has a new note; then the repa
 _LINKED: Final = "the times and amounts of these steps link your lending and loans to this account"
 
 
-async def staying(viewer: Viewer, wallet: Wallet) -> list[Staying]:
-    """What a wallet has lent or posted as collateral. Errors: those of `Viewer.loans` and of a
-    `ShieldedWallet`."""
-    terms, tokens = loan_terms(viewer.genesis.exchange), viewer.genesis.exchange.tokens
-    if terms is None:
-        return []
-    try:
-        lenders = (await viewer.loans()).lenders
-        if not lenders.supply:
-            return []
-        shielded = viewer.notes.wallet(wallet)
-        balances, positions = await shielded.balances(), await shielded.positions()
-    except Fault as fault:
-        if fault.code in (NoPool.code, NoLoans.code):
-            return []
-        raise
-    by_symbol, lent = {token.symbol: token for token in tokens}, tokens[terms.token].symbol
-
-    def money(units: int, symbol: str) -> str:
-        return f"{amounts.text(units, by_symbol[symbol])} {symbol}"
-
-    found = []
-    if shares := sum(one.units for one in balances if one.token == terms.shares):
-        worth = money(lenders.units_for(shares), lent)
-        found.append(Staying(f"{worth} are lent", ["outcry lend redeem all"]))
-    for one in positions:
-        if collateral := {symbol: units for symbol, units in one.pledges.items() if units}:
-            held = " and ".join(money(units, symbol) for symbol, units in collateral.items())
-            debt = f", and owes {money(one.debt, lent)}" if one.debt else ""
-            steps = ["repay all"] * bool(one.debt) + [f"take-out all {name}" for name in collateral]
-            commands = [f"outcry loan {step} --position {one.number}" for step in steps]
-            found.append(Staying(f"position {one.number} holds {held}{debt}", commands))
-    return found
-
-
-async def _bids(draft: Draft) -> None:
+async def _bids(draft: Draft[Trader]) -> None:
     holders = draft.holders("orders")
     bids = await draft.trader.loans.bids() if holders else []
     for number, trader in holders:
@@ -72,7 +31,7 @@ async def _bids(draft: Draft) -> None:
             draft.release(number, "orders", f"cancel the {item}", units, *actions)
 
 
-async def _loans(draft: Draft) -> None:
+async def _loans(draft: Draft[Trader]) -> None:
     terms = loan_terms(draft.trader.genesis.exchange)
     if terms is not None and (notes := await planned_notes(draft)) is not None:
         await _Loans(draft, notes, await draft.trader.loans(), terms.dollar).plan()
@@ -81,7 +40,9 @@ async def _loans(draft: Draft) -> None:
 class _Loans:
     """Plans redemptions and repayments. `_cash` is what lenders can redeem after those so far."""
 
-    def __init__(self, draft: Draft, notes: PlannedNotes, view: LoansView, dollar: int) -> None:
+    def __init__(
+        self, draft: Draft[Trader], notes: PlannedNotes, view: LoansView, dollar: int
+    ) -> None:
         self._draft, self._notes, self._view, self._dollar = draft, notes, view, dollar
         self._token, self._fee, self._cash = view.token, notes.fee(view.token), view.lenders.cash
         self._lent = view.lenders.units_for(notes.units[view.shares])

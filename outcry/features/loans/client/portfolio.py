@@ -1,5 +1,7 @@
 """A wallet's lent money, collateral and debts among its holdings."""
 
+from functools import partial
+
 from outcry.answers.holdings import OwnerHoldings
 from outcry.client.holdings.device import DeviceHolding, DevicePart
 from outcry.client.trader import Trader
@@ -33,4 +35,6 @@ async def _loans(trader: Trader, _public: OwnerHoldings) -> list[DeviceHolding]:
     return found
 
 
-PARTS = [DevicePart("lent money and loans", _loans)]
+def device_parts(trader: Trader) -> list[DevicePart]:
+    """Return the parts of an owner's holdings that only its device can read."""
+    return [DevicePart("lent money and loans", partial(_loans, trader))]

@@ -7,6 +7,7 @@ from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
 from outcry.client.faults import UnknownSymbol
 from outcry.client.genesis import find_token
+from outcry.client.holdings.device import DevicePart
 from outcry.client.namespace import TraderNamespace
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.loans.client.viewer import LoansViewer, terms_or_refusal
@@ -49,6 +50,11 @@ class LoansTrader(LoansViewer, TraderNamespace):
 
         file = None if keys is None else Path(keys)
         return await liquidate_exposed(self._client, self._client._nodes, file, progress)
+
+    def _holdings(self) -> list[DevicePart]:
+        from outcry.features.loans.client.portfolio import device_parts
+
+        return device_parts(self._client)
 
 
 def find_collateral(genesis: NetworkGenesis, symbol: str) -> int:

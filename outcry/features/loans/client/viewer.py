@@ -17,8 +17,7 @@ from outcry.primitives.notes.operations import Quote, by_slot
 if TYPE_CHECKING:
     from msgspec import Struct
 
-    from outcry.client.holdings.device import DevicePart
-    from outcry.client.moving import Staying
+    from outcry.client.hooks import Staying
     from outcry.client.wallet import Wallet
     from outcry.exchange.types.network import NetworkGenesis
     from outcry.features.loans.rules.terms import LoanTerms
@@ -76,13 +75,8 @@ class LoansViewer(Namespace):
             )
         return sorted(bids, key=lambda one: terms.collateral.index(one.token))
 
-    def _holdings(self) -> list[DevicePart]:
-        from outcry.features.loans.client.portfolio import PARTS
-
-        return PARTS
-
     async def _staying(self, wallet: Wallet) -> list[Staying]:
-        from outcry.features.loans.client.moving import staying
+        from outcry.features.loans.client.staying import staying
 
         return await staying(self._client, wallet)
 

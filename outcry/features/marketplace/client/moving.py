@@ -15,7 +15,7 @@ from outcry.features.marketplace.types.terms import DAY_MS, UNBONDING_MS
 _BONDS = "shop listings and profile"
 
 
-async def _plan(draft: Draft) -> None:
+async def _plan(draft: Draft[Trader]) -> None:
     for number, trader in draft.holders("escrow", "bond"):
         own, selling = f"0x{trader.address.hex()}", set[int]()
         for one in await trader.marketplace.all_purchases_of(trader.address, only="open"):
@@ -29,7 +29,7 @@ async def _plan(draft: Draft) -> None:
         await _retire(draft, number, trader)
 
 
-async def _close_shop(draft: Draft, number: int, trader: Trader, selling: int) -> None:
+async def _close_shop(draft: Draft[Trader], number: int, trader: Trader, selling: int) -> None:
     """Close listings and profile. The bonds of `selling` listings stay for their open sales."""
     shop, bonds = trader.marketplace, draft.take(number, "bond", _BONDS)
     if draft.has_all_rows and not bonds:
@@ -53,7 +53,7 @@ async def _close_shop(draft: Draft, number: int, trader: Trader, selling: int) -
         draft.wait(number, "bond", _BONDS, bonds, "until the listings have ended")
 
 
-async def _retire(draft: Draft, number: int, trader: Trader) -> None:
+async def _retire(draft: Draft[Trader], number: int, trader: Trader) -> None:
     for own in await trader.marketplace.arbiters():
         if own.address != f"0x{trader.address.hex()}":
             continue

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
+from outcry.client.trader import Trader
 from outcry.client.unwinding.draft import Draft, Planner, Stage
 from outcry.client.unwinding.plans import BELOW_FEE
 from outcry.features.notes.client.faults import AmountUnfit, NotesTooSmall
@@ -47,7 +48,7 @@ class PlannedNotes:
         self.counts[token] += 1
 
 
-async def planned_notes(draft: Draft) -> PlannedNotes | None:
+async def planned_notes(draft: Draft[Trader]) -> PlannedNotes | None:
     """Return the notes that all planners of a draft share; None if the pool has never had any."""
     trader = draft.trader
     if PlannedNotes not in draft.shared and trader.genesis.exchange.pays_notes:
@@ -72,7 +73,7 @@ async def spend_all(send: "Callable[[], Awaitable[Sent | Dealt]]") -> None:
             await send()
 
 
-async def _plan(draft: Draft) -> None:
+async def _plan(draft: Draft[Trader]) -> None:
     if (notes := await planned_notes(draft)) is None:
         return
     for token, pooled in enumerate(notes.pool.tokens):

@@ -1,5 +1,7 @@
 """A wallet's notes among its holdings. Loans and funds list the notes that are their shares."""
 
+from functools import partial
+
 from outcry.answers.holdings import OwnerHoldings
 from outcry.client.holdings.device import DeviceHolding, DevicePart
 from outcry.client.trader import Trader
@@ -27,4 +29,6 @@ async def _notes(trader: Trader, _public: OwnerHoldings) -> list[DeviceHolding]:
     ]
 
 
-PARTS = [DevicePart("private notes", _notes)]
+def device_parts(trader: Trader) -> list[DevicePart]:
+    """Return the parts of an owner's holdings that only its device can read."""
+    return [DevicePart("private notes", partial(_notes, trader))]

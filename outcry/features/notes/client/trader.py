@@ -6,6 +6,7 @@ from outcry.client import amounts
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
 from outcry.client.genesis import find_token
+from outcry.client.holdings.device import DevicePart
 from outcry.client.logs import get_logger
 from outcry.client.namespace import TraderNamespace
 from outcry.exchange.types.actions import Action
@@ -80,3 +81,8 @@ class NotesTrader(NotesViewer, TraderNamespace):
             units = action.units + pool.fee_units[action.token]
             return await self._client._shortfall(action.token, units)
         return None
+
+    def _holdings(self) -> list[DevicePart]:
+        from outcry.features.notes.client.portfolio import device_parts
+
+        return device_parts(self._client)

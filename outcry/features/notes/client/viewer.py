@@ -12,7 +12,6 @@ from outcry.features.notes.types.responses import PoolView
 
 if TYPE_CHECKING:
     from outcry.answers.ledger import LedgerEntry
-    from outcry.client.holdings.device import DevicePart
     from outcry.client.ledger.parts import LedgerOwner, LedgerPart
     from outcry.client.wallet import Wallet
     from outcry.features.notes.client.checks import ShownOrigin, ShownPayment
@@ -87,11 +86,6 @@ class NotesViewer(Namespace):
         from outcry.features.notes.client.checks import check_origin
 
         return await check_origin(self._log(progress), self._client.network, proof, accounts)
-
-    def _holdings(self) -> list[DevicePart]:
-        from outcry.features.notes.client.portfolio import PARTS
-
-        return PARTS
 
     async def _earlier_entries(self, owner: LedgerOwner) -> list[LedgerEntry]:
         genesis = self._client.genesis.exchange

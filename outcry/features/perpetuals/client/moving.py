@@ -26,7 +26,7 @@ _THIN_BOOK: Final = (
 class _Books:
     """What the books offer without the owner's orders, and after the closings planned so far."""
 
-    def __init__(self, draft: Draft) -> None:
+    def __init__(self, draft: Draft[Trader]) -> None:
         self._draft = draft
         self._lots: dict[tuple[str, bool], Counter[int]] = {}
 
@@ -52,7 +52,7 @@ class _Books:
         return lots
 
 
-async def _plan(draft: Draft) -> None:
+async def _plan(draft: Draft[Trader]) -> None:
     if not draft.trader.perpetuals.symbols():
         return
     books = _Books(draft)
@@ -73,7 +73,7 @@ async def _plan(draft: Draft) -> None:
 
 
 def _plan_closing(
-    draft: Draft, margin: MarginView, position: PositionView, fills: dict[int, int]
+    draft: Draft[Trader], margin: MarginView, position: PositionView, fills: dict[int, int]
 ) -> int:
     """Add the step that closes a position. Return its fee and its loss against the mark."""
     trader = draft.trader.subaccount(margin.subaccount)

@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING
 
 from outcry.client import amounts
 from outcry.client.amounts import Amount, Grid
+from outcry.client.base_viewer import ROWS_DEFAULT
 from outcry.client.envelopes.refusals import FUNDS, Removable, subaccount_option
 from outcry.client.envelopes.submission import Submission
 from outcry.client.faults import AmountOffGrid
 from outcry.client.genesis import find_token
 from outcry.client.namespace import TraderNamespace
 from outcry.client.orders.placing import exits_by_mark
-from outcry.client.viewer import ROWS_DEFAULT
 from outcry.exchange.types.actions import (
     SIZE_LOTS_MAX,
     Action,

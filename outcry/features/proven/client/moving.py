@@ -3,6 +3,7 @@
 from collections import Counter
 from functools import partial
 
+from outcry.client.trader import Trader
 from outcry.client.unwinding.draft import CLAIM_GAS, NOTHING, Draft, Planner, Stage, execute
 from outcry.client.unwinding.plans import TRANSIT
 from outcry.features.proven.types.actions import CancelProven
@@ -14,7 +15,7 @@ _WHAT = "proven balance"
 _BY_CONTRACT = "only the contract can pay it; see: outcry state exit --help"
 
 
-async def _held(draft: Draft) -> Counter[int]:
+async def _held(draft: Draft[Trader]) -> Counter[int]:
     """Return the units in all of the owner's proven accounts."""
     held = draft.take(0, "proven", locked=True)
     if not draft.has_all_rows:
@@ -25,7 +26,7 @@ async def _held(draft: Draft) -> Counter[int]:
     return +held
 
 
-async def _balances(draft: Draft) -> None:
+async def _balances(draft: Draft[Trader]) -> None:
     trader = draft.trader
     if not (held := await _held(draft)):
         return
@@ -50,7 +51,7 @@ async def _balances(draft: Draft) -> None:
         draft.wait(0, "proven", f"{_WHAT} of an earlier account", +held, _BY_CONTRACT)
 
 
-def _plan_withdrawal(draft: Draft, token: int, units: int, fee: int) -> None:
+def _plan_withdrawal(draft: Draft[Trader], token: int, units: int, fee: int) -> None:
     """The fee is a node's word, so it keeps the limit of any other withdrawal."""
     symbol, fee_text = draft.amount(token, fee)
     if units <= fee:
@@ -65,7 +66,7 @@ def _plan_withdrawal(draft: Draft, token: int, units: int, fee: int) -> None:
         draft.receives[token] += units - fee
 
 
-async def _withdraw(draft: Draft, token: int, fee: int) -> None:
+async def _withdraw(draft: Draft[Trader], token: int, fee: int) -> None:
     """Withdraw the whole balance, which cannot be paid twice whatever an earlier call has sent."""
     proven = draft.trader.proven
     units = sum(one.free + one.reserved for one in await proven.balances() if one.token == token)
@@ -73,7 +74,7 @@ async def _withdraw(draft: Draft, token: int, fee: int) -> None:
         await proven.withdraw(*draft.amount(token, units - fee), another=True)
 
 
-async def _payouts(draft: Draft) -> None:
+async def _payouts(draft: Draft[Trader]) -> None:
     trader, has_final = draft.trader, False
     for one in await trader.proven.history_of(trader.address, "movements"):
         if isinstance(one, ProvenMovementView) and one.movement.endswith("withdrawal"):

@@ -1,6 +1,7 @@
 """A wallet's money on its way into or out of the proven ledger, among its holdings."""
 
 import re
+from functools import partial
 from typing import Final
 
 from outcry.answers.holdings import OwnerHoldings
@@ -94,7 +95,9 @@ async def _in_wallet(
     return [DeviceHolding("transit", item, token, units, locked)] if is_paid and not is_sent else []
 
 
-PARTS = [
-    DevicePart("withdrawals from the proven ledger", _not_final),
-    DevicePart("moves and unclaimed payouts of the proven ledger", _on_chain),
-]
+def device_parts(trader: Trader) -> list[DevicePart]:
+    """Return the parts of an owner's holdings that only its device can read."""
+    return [
+        DevicePart("withdrawals from the proven ledger", partial(_not_final, trader)),
+        DevicePart("moves and unclaimed payouts of the proven ledger", partial(_on_chain, trader)),
+    ]

@@ -7,6 +7,7 @@ from typing import Final, Literal
 from outcry.client.amounts import Amount, milliseconds
 from outcry.client.envelopes.submission import Submission
 from outcry.client.faults import AmountOffGrid, RefusedByNode
+from outcry.client.holdings.device import DevicePart
 from outcry.client.markets.words import side_of
 from outcry.client.transport.polling import poll
 from outcry.exchange.types.actions import Action, Lifetime, Side
@@ -218,3 +219,8 @@ class ProvenTrader(ProvenMoney):
         """Another device may have been at work, or the state may have a successor."""
         if code in (StateNumberUsed.code, StateOrderUnsigned.code, NotProvenOwner.code):
             self._session.forget()
+
+    def _holdings(self) -> list[DevicePart]:
+        from outcry.features.proven.client.portfolio import device_parts
+
+        return device_parts(self._client)

@@ -32,8 +32,7 @@ from outcry.features.states.types.markets import StateMarket
 from outcry.primitives.text.times import Time
 
 if TYPE_CHECKING:
-    from outcry.client.holdings.device import DevicePart
-    from outcry.client.moving import Staying
+    from outcry.client.hooks import Staying
     from outcry.client.wallet import Wallet
 
 
@@ -170,13 +169,8 @@ class ProvenViewer(Namespace):
             await self._query(queries.HISTORY, address=f"0x{owner.hex()}", **given, **span)
         ).entries
 
-    def _holdings(self) -> "list[DevicePart]":
-        from outcry.features.proven.client.portfolio import PARTS
-
-        return PARTS
-
     async def _staying(self, wallet: "Wallet", /) -> "list[Staying]":
-        from outcry.client.moving import Staying
+        from outcry.client.hooks import Staying
 
         try:
             accounts = await self.accounts_of(wallet.account)

@@ -1,10 +1,11 @@
 """The step that frees the bonds of an owner's community rooms."""
 
+from outcry.client.trader import Trader
 from outcry.client.unwinding.draft import Draft, Planner, Stage
 from outcry.features.rooms.types import CloseRoom
 
 
-async def _plan(draft: Draft) -> None:
+async def _plan(draft: Draft[Trader]) -> None:
     holders = draft.holders("bond")
     rooms = await draft.trader.rooms() if holders else []
     for number, trader in holders:

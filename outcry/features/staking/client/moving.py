@@ -2,6 +2,7 @@
 
 from contextlib import suppress
 
+from outcry.client.trader import Trader
 from outcry.client.unwinding.draft import NOTHING, Draft, Planner, Stage
 from outcry.features.staking.types.actions import Leave
 from outcry.features.staking.types.delegation import Unbond
@@ -9,7 +10,7 @@ from outcry.features.staking.types.errors import NoDelegation
 from outcry.primitives.text.wording import duration_text
 
 
-async def _plan(draft: Draft) -> None:
+async def _plan(draft: Draft[Trader]) -> None:
     for number in sorted({row.subaccount for row in draft.rows if row.place == "stake"}):
         trader = draft.trader.subaccount(number)
         own = await trader.validators.get(f"0x{trader.address.hex()}")
@@ -26,7 +27,7 @@ async def _plan(draft: Draft) -> None:
             draft.wait(number, "stake", "bonded", units, reason)
 
 
-async def _plan_delegations(draft: Draft) -> None:
+async def _plan_delegations(draft: Draft[Trader]) -> None:
     for number, trader in draft.holders("delegation"):
         for one in await trader.validators.delegations(trader.address):
             if not one.units or one.validator is None:

@@ -7,9 +7,9 @@ from msgspec.structs import astuple, replace
 from outcry.answers.queries import Query
 from outcry.answers.takeover import TakeoverView
 from outcry.client import amounts
+from outcry.client.base_viewer import ROWS_DEFAULT
 from outcry.client.faults import NOT_FOUND, RefusedByNode
 from outcry.client.namespace import Namespace
-from outcry.client.viewer import ROWS_DEFAULT
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.staking.types import queries
 from outcry.features.staking.types.errors import NoDelegation, StakeTooSmall
