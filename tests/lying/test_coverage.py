@@ -7,7 +7,7 @@ from fnmatch import fnmatchcase
 import pytest
 
 from outcry.client import Trader, Viewer
-from outcry.client._features import Alias, NamespaceAttribute
+from outcry.client._features import NamespaceAttribute
 from outcry.features.notes.client.shielded_wallet import ShieldedWallet
 from tests.lying.scenario import commands
 from tests.lying.scenarios import SCENARIOS
@@ -24,7 +24,7 @@ def methods(kind: type, viewer: type | None, prefix: str = "") -> Iterator[str]:
         if isinstance(found, NamespaceAttribute):
             yield from methods(found.kind, shared and shared.kind, f"{name}.")
         elif found is not shared and (name == "__call__" or not name.startswith("_")):
-            function = None if isinstance(found, Alias) else inspect.unwrap(found)
+            function = inspect.unwrap(found)
             is_own = getattr(function, "__name__", "") == name and is_defined(function, kind)
             if is_own and (
                 inspect.iscoroutinefunction(function) or inspect.isasyncgenfunction(function)
@@ -33,7 +33,7 @@ def methods(kind: type, viewer: type | None, prefix: str = "") -> Iterator[str]:
 
 
 def is_defined(function, kind: type) -> bool:
-    """Whether a class or its bases define a function. A used `Alias` leaves one of a namespace."""
+    """Whether a class or its bases define a function."""
     return function.__qualname__.partition(".")[0] in {base.__name__ for base in kind.__mro__}
 
 
