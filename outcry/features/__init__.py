@@ -1,6 +1,8 @@
 """The capabilities of the exchange beyond accounts, money and spot orders: one folder each.
 
-A feature's `declaration.py` has its `FEATURE`, which is all that the core knows of it; see `parts`.
+    declaration("loans").requires     # from `features.parts`
+
+A feature's `declaration.py` has its `FEATURE`, which is all that the core knows of it.
 Its code is in up to six modules or packages, whose names decide what they may import:
 
 types    actions, events, errors, queries and their responses
