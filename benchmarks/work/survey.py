@@ -7,7 +7,6 @@ from benchmarks.work.populated import populated
 from benchmarks.work.timing import Sample, time_envelopes, without_collector
 from benchmarks.work.world import DRIVER_UNITS, PRICE
 from outcry.exchange import Exchange
-from outcry.exchange.protocol import NEWEST
 from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, Action, Together
 from outcry.primitives import codec
@@ -74,7 +73,7 @@ def time_history(
     seed: int, missing: Collection[str] = (), blocks: int = HISTORY_BLOCKS
 ) -> Iterator[Sample]:
     """The envelopes of one history, under the newest protocol and with the real limits."""
-    scenario = replace(scenario_of(seed), versions={1: NEWEST}, has_small_limits=False)
+    scenario = replace(scenario_of(seed), has_small_limits=False)
     with scenario.limits():
         replicas = [scenario.first_state() for _ in range(REPLICAS)]
         draw = Draw(scenario, replicas[0])
@@ -93,7 +92,7 @@ def time_populated_history(
     seed: int, missing: Collection[str] = (), blocks: int = HISTORY_BLOCKS, share: float = 1
 ) -> Iterator[Sample]:
     """The envelopes of one history that continues the `populated` state."""
-    scenario = replace(scenario_of(seed), versions={}, has_small_limits=False, first_ms=0)
+    scenario = replace(scenario_of(seed), has_small_limits=False, first_ms=0)
     world = populated(share, has_pool=scenario.topics[0] != "resolutions")
     wealth = (DRIVER_UNITS,) * len(scenario.wealth)
     scenario = replace(scenario, genesis=world.exchange.genesis, wealth=wealth)

@@ -3,7 +3,7 @@
     python -m tests.all_features --minutes 10 --workers 2
     python -m tests.all_features --seeds 5000: --blocks 1000000 --json report.json
     python -m tests.all_features --seeds 4711       one history, with the details of its finding
-    python -m tests.all_features --profit --protocol 7      the tricks that pay under version 7
+    python -m tests.all_features --profit --seeds 0:100      look for gains at fixed outside prices
 
 Each finding is one line: the command that replays it. Exits with 1 if there is a finding, and with
 3 if the Dask cluster fails.
@@ -13,7 +13,6 @@ import argparse
 import os
 import re
 import sys
-from functools import partial
 from math import inf
 from pathlib import Path
 
@@ -22,10 +21,8 @@ from rich.console import Console
 from rich.progress import Progress, TimeElapsedColumn
 
 import tests.pure  # noqa: F401  # before anything of the exchange
-from outcry.exchange.protocol import NEWEST
 from outcry.primitives.faults import Fault
 from tests.all_features.findings import Outcome
-from tests.all_features.profit.history import FIRST_VERSION
 from tests.all_features.scenario import TOPICS, seeds_of
 from tests.all_features.search import Report, run_profit_seed, run_seed, run_with_circuit, search
 
@@ -77,8 +74,6 @@ def parser() -> argparse.ArgumentParser:
     either = made.add_mutually_exclusive_group().add_argument
     either("--circuit", action="store_true", help="check proven blocks with the real circuit")
     either("--profit", action="store_true", help="look for gains at fixed outside prices")
-    versions = range(FIRST_VERSION, NEWEST + 1)
-    add("--protocol", type=int, choices=versions, help="for --profit; by default the newest")
     add("--workers", type=count, default=1, metavar="N", help="the number of processes")
     add("--dask", metavar="ADDRESS", help="a scheduler whose workers have this checkout")
     add("--json", type=writable, metavar="FILE", help="write the report to this file")
@@ -108,15 +103,13 @@ def run(options: argparse.Namespace) -> Report:
         spread = {"workers": options.workers, "dask": options.dask}
         each = run_with_circuit if options.circuit else run_seed
         if options.profit:
-            each = partial(run_profit_seed, version=options.protocol or NEWEST)
+            each = run_profit_seed
         return search(seeds, run=each, blocks=blocks, seconds=seconds, progress=show, **spread)
 
 
 def main(arguments: list[str]) -> int:
     """The exit code."""
     options = parser().parse_args(arguments)
-    if options.protocol and not options.profit:
-        parser().error("other histories pass through several versions; add --profit to --protocol")
     try:
         report = run(options)
     except Fault as fault:
@@ -124,8 +117,6 @@ def main(arguments: list[str]) -> int:
         return 3
     if len(options.seeds) == 1 and report.findings:
         print(report.findings[0].details)
-    for fault, histories in report.known.items():
-        print(f"{histories} histories ended at a known fault: {fault}")
     if options.circuit:
         names = "blocks", "slots", "trades", "reverts"
         print("proven:", ", ".join(f"{report.seen[f'proven {name}']:,} {name}" for name in names))

@@ -23,7 +23,6 @@ from outcry.exchange.types.actions import Action, Lifetime, Side, Trigger
 from outcry.exchange.types.registration import ValidatorKeys
 from outcry.features.leases.types import EndLease, Lease
 from outcry.features.listings import types
-from outcry.features.loans.rules.deals import LastMinuteInterest
 from outcry.features.loans.rules.lenders import YEAR_MINUTES
 from outcry.features.loans.types import actions
 from outcry.features.names.types import TakeName
@@ -415,7 +414,7 @@ def _deal(draw: Draw) -> Action:
     size = draw.one(dollar, 500 * dollar, lenders.cash, lenders.cash // 3, lenders.owed)
     debt = cover.largest_standard(size, dollar) * draw.one(1, 1, -1) if token == USD else 0
     index = lenders.index
-    if debt < 0 and draw.exchange.context.get(LastMinuteInterest):
+    if debt < 0:
         index += index // YEAR_MINUTES
     lent = max(-AMOUNT_MAX, min(cover.debt_units(debt, index), AMOUNT_MAX))
     terms = lent, debt, cover.borrowing_limit(lenders.index), NO_COLLATERAL

@@ -5,7 +5,6 @@ from collections.abc import Sequence
 from itertools import pairwise
 
 from outcry.exchange import Admitted, BlockInput, BlockResult, Exchange
-from outcry.exchange.admission import by_rules_of
 from outcry.exchange.types.actions import Action, Side, Together
 from outcry.exchange.types.events import (
     ActionRejected,
@@ -30,8 +29,7 @@ from tests.all_features.findings import require
 def check_atomicity(exchange: Exchange, block: BlockInput, result: BlockResult) -> None:
     """An envelope that is carried over is checked in its turn. Errors: `Violation`."""
     waiting = {item.id for item in exchange.scheduler.carried()}
-    for given in (*result.carried, *block.transactions):
-        item = by_rules_of(block.version, given)
+    for item in (*result.carried, *block.transactions):
         actions = item.actions if isinstance(item, Admitted) and item.id not in waiting else ()
         if any(isinstance(action, Together | Convert | BuyItem) for action in actions):
             _check_envelope(exchange, item, result.events)

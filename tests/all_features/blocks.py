@@ -1,4 +1,4 @@
-"""The blocks of a history: time, prices, epochs, versions, observations and pauses."""
+"""The blocks of a history: time, prices, epochs, observations and pauses."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
@@ -26,7 +26,6 @@ from outcry.primitives.bls import AnchorKey
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import OBJECTION, rollup_digest
 from outcry.primitives.prices import Price
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from tests.all_features.generators.credential_actions import showing_reports
 from tests.all_features.generators.key_reports import key_reports
 from tests.all_features.generators.moderation_actions import declines
@@ -71,22 +70,21 @@ class Blocks:
         """The block after the last one that was executed."""
         draw, exchange, scenario = self._draw, self._exchange, self._scenario
         height = exchange.height + 1
-        version = scenario.versions.get(height, exchange.version)
         time_ms = max(scenario.first_ms, exchange.time_ms + self._pause_ms())
         transactions = tuple(self._transactions(height))
         has_epochs = height > 1 and exchange.staking is not None
-        begins = has_epochs and (version > exchange.version or self._begins_epoch(time_ms))
-        epoch = self._epoch(version) if begins else None
+        epoch = self._epoch() if has_epochs and self._begins_epoch(time_ms) else None
         powers = exchange.inbox.powers if epoch is None else epoch.powers
         places = [place for place, power in enumerate(powers) if power and draw.chance(0.97)]
         if height == 1:
             places = list(range(len(powers)))
-        reports = self._observations(places), epoch, version, self._prices(places, time_ms)
+        observations, prices = self._observations(places), self._prices(places, time_ms)
         found = *trials(draw, places), *showing_reports(draw, places), *review_keys(draw)
         found += declines(draw, places) + key_reports(draw, places) + feed_reports(draw, places)
         found += self.state_chain.reports(places, epoch)
-        links = {"reports": found, "clocks": voters_clocks(draw, places, time_ms)}
-        block = BlockInput(height, time_ms, transactions, *reports, Verdicts(), **links)
+        clocks = voters_clocks(draw, places, time_ms)
+        links = {"observations": observations, "prices": prices, "reports": found, "clocks": clocks}
+        block = BlockInput(height, time_ms, transactions, epoch=epoch, proofs=Verdicts(), **links)
         if height > 1 and scenario.rates.pause and draw.chance(scenario.rates.pause):
             return replace(block, pauses=(self._any_pause(block),))
         return block
@@ -125,7 +123,7 @@ class Blocks:
     def _begins_epoch(self, _time_ms: int) -> bool:
         return self._draw.chance(self._scenario.rates.epoch)
 
-    def _epoch(self, version: int) -> EpochInput:
+    def _epoch(self) -> EpochInput:
         """Some validators are slashed, jailed or released, and those who may are elected."""
         draw, staking = self._draw, self._exchange.staking
         registered, before = staking.registrations(), self._exchange.inbox.holders
@@ -137,8 +135,7 @@ class Blocks:
         released = [one.operator for one in registered if one.unjail and draw.chance(0.7)]
         weights = [WeightInput(one, draw.one(0, 1, 7, AMOUNT_MAX)) for one in before if one]
         fit = [one.operator for one in registered if not one.leaving and not one.jailed]
-        if version >= BALLOTS_VERSION:  # the others are attesters
-            fit = [one for one in fit if draw.chance(0.93 if one in before else 0.3)]
+        fit = [one for one in fit if draw.chance(0.93 if one in before else 0.3)]  # others attest
         holders = [holder if holder in fit or not fit else b"" for holder in before]
         for newcomer in (operator for operator in fit if operator not in before):
             place = holders.index(b"") if b"" in holders else len(holders)
@@ -148,7 +145,7 @@ class Blocks:
         judged = verdicts, released, weights
         self._epochs += 1
         epoch = EpochInput(self._epochs, *judged, holders, powers, bytes(32))
-        return with_scores(draw, epoch) if version >= BALLOTS_VERSION else epoch
+        return with_scores(draw, epoch)
 
     def _observations(self, places: list[int]) -> tuple[tuple[int, Observation], ...]:
         """What validators see of the inbox and of rollup blocks, and now and then an accusation."""

@@ -20,7 +20,6 @@ class Finding:
 
     seed: int
     height: int
-    version: int
     check: str
     sentence: str
     details: str
@@ -29,22 +28,21 @@ class Finding:
     @property
     def line(self) -> str:
         """The command that replays it, with what was found as a comment."""
-        where = f"block {self.height}, version {self.version}, {self.check}"
+        where = f"block {self.height}, {self.check}"
         command = f"python -m tests.all_features --seeds {self.seed}{self.options}"
         return f"{command}  # {where}: {self.sentence}"
 
 
 @dataclass(slots=True)
 class Outcome:
-    """The result of one history, which ends at a `finding`, at a `known` fault, or by itself.
+    """The result of one history, which ends at a `finding` or by itself.
 
     `seen` counts by name what succeeded (actions, transactions, entries) and what happened
-    (events, upgrades, restores). `root` is the last state root.
+    (events, restores). `root` is the last state root.
     """
 
     seed: int
     blocks: int = 0
     root: bytes = b""
     finding: Finding | None = None
-    known: str = ""
     seen: Counter[str] = field(default_factory=Counter)

@@ -15,7 +15,6 @@ from outcry.exchange.snapshots import take
 from outcry.exchange.types.events import ActionRejected, Deposited, Rejected
 from outcry.primitives import codec
 from outcry.primitives.codec import AMOUNT_MAX
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from tests.all_features.atomicity import check_atomicity
 from tests.all_features.blocks import Blocks
 from tests.all_features.conservation import check_conservation, check_reservations
@@ -27,7 +26,6 @@ from tests.all_features.ledgers.owner_ledgers import check_owner_ledgers
 from tests.all_features.ledgers.proven_ledger import ProvenAccounting
 from tests.all_features.proven_blocks import RestatedBlocks
 from tests.all_features.readers import Recorder, Streams, recording
-from tests.all_features.released_faults import known_fault, negative_sizes
 from tests.all_features.rest import check_rest
 from tests.all_features.rollups import RollupReader
 from tests.all_features.scenario import HISTORY_BLOCKS, Scenario, scenario_of
@@ -99,15 +97,10 @@ class History:
         return Blocks(Draw(scenario, exchange))
 
     def run(self, blocks: int = HISTORY_BLOCKS) -> Outcome:
-        """Go on until so many blocks are executed, or until a finding or a known fault."""
+        """Go on until so many blocks are executed, or until a finding."""
         outcome = self.outcome
-        with negative_sizes() as negative:
-            while outcome.blocks < blocks and not outcome.finding and not outcome.known:
-                negative.clear()
-                finding = self.step()
-                failed = "" if finding is None else finding.check
-                outcome.known = known_fault(self.block.version, failed, negative)
-                outcome.finding = None if outcome.known else finding
+        while outcome.blocks < blocks and not outcome.finding:
+            outcome.finding = self.step()
         return outcome
 
     def step(self) -> Finding | None:
@@ -116,7 +109,7 @@ class History:
             self._step()
         except (Exception, Endless) as error:  # noqa: BLE001  # guard: it becomes the finding
             block, details = self.block, f"{traceback.format_exc()}\n{self.block}"
-            where = self.outcome.seed, block.height, block.version, self._check
+            where = self.outcome.seed, block.height, self._check
             return Finding(*where, _sentence(error), details)
         return None
 
@@ -126,7 +119,7 @@ class History:
         self._give_beacon()
         self.block = block = self._blocks.next()
         self._proven.prepare(block)
-        version, consumed, self._check = exchange.version, exchange.inbox.next_index, "execution"
+        consumed, self._check = exchange.inbox.next_index, "execution"
         result, steps = self._execute(block)
         self._check = "ledger"
         self._ledger.check(block, result)
@@ -161,7 +154,6 @@ class History:
         self._check_more(block, result)
         self._follow_with_twin(block, result)
         self.outcome.blocks, self.outcome.root = block.height, result.root
-        self.outcome.seen["upgrade"] += block.height > 1 and block.version > version
         self._count(block, result, consumed)
 
     def _execute(self, block: BlockInput) -> tuple[BlockResult, int]:
@@ -178,7 +170,7 @@ class History:
     def _give_beacon(self) -> None:
         for exchange in filter(None, (self._exchange, self._twin)):
             if exchange.height % BEACON_BLOCKS == 0:
-                if exchange.leases is not None and exchange.version >= BALLOTS_VERSION:
+                if exchange.leases is not None:
                     exchange.leases.give_keys(exchange.root)
                 exchange.hear_beacon(exchange.root)
 

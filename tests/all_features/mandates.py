@@ -15,7 +15,7 @@ from fractions import Fraction
 from functools import cache
 
 from outcry.exchange import Admitted, BlockInput, BlockResult, Entry, EntryKind, Void
-from outcry.exchange.admission import by_rules_of, scope_needed, unsigned
+from outcry.exchange.admission import scope_needed, unsigned
 from outcry.exchange.envelope import Authorization, Envelope, SealedEnvelope, SignedWithdrawal
 from outcry.exchange.money.system_accounts import burn_address, pool_address
 from outcry.exchange.types import actions as core
@@ -105,8 +105,7 @@ class Mandates:
                     self._read_entry(entry)
         refused = {event.source for event in result.events if type(event) is Rejected}
         carried = {item.id for item in result.carried}
-        for given in block.transactions:
-            item = by_rules_of(block.version, given)
+        for item in block.transactions:
             if isinstance(item, Void) and item.code == SealedWrongly.code:
                 self._grant(item.id, [item.admitted.transaction.account], self._bond("void"))
             elif isinstance(item, Admitted) and item.id not in refused:

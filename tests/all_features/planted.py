@@ -5,6 +5,7 @@ from contextlib import AbstractContextManager, contextmanager
 from unittest.mock import patch
 
 from outcry.exchange.feature import Feature
+from outcry.exchange.matching.engine import Engine
 from outcry.exchange.money.money import Money
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.orders.parents import Parents
@@ -13,16 +14,15 @@ from outcry.exchange.orders.reduction import cut_to_free
 from outcry.exchange.types.actions import CancelAll, Place
 from outcry.features.perpetuals.rules.feature import Perpetuals
 from outcry.features.perpetuals.rules.markets import PerpetualMarket
+from tests.mutants.perpetuals import rewritten
 
 
 @contextmanager
 def negative_child() -> Iterator[None]:
     """Percentage-of-volume orders use an old volume, and the engine takes negative sizes."""
-    never = property(lambda _: False, lambda *_: None)
-    with (
-        patch.object(Participants, "uses_newest_volume", never, create=True),
-        patch.object(Money, "checks_minimums", never, create=True),
-    ):
+    old_volume = Participants.work, "self._volumes[parent.market]", "volume"
+    any_size = Engine.place, "size < 1 or price < 0", "False"
+    with rewritten(old_volume, any_size), patch.object(Money, "check_amounts", lambda *_: None):
         yield
 
 

@@ -57,7 +57,7 @@ def _check_empty_block(exchange: Exchange, time_ms: int) -> None:
         if one.is_good
     ]
     reports = tuple(Reported(place, time_ms, prices) for place in range(len(exchange.inbox.powers)))
-    block = BlockInput(exchange.height + 1, time_ms, (), version=exchange.version, prices=reports)
+    block = BlockInput(exchange.height + 1, time_ms, (), prices=reports)
     bands = exchange.context.the(Halts).record()
     for event in exchange.apply(block).events:
         is_void = isinstance(event, Funded) and not contracts[event.market].holders

@@ -1,4 +1,4 @@
-"""What a seed fixes before the first block: genesis, versions, limits, and what traders prefer.
+"""What a seed fixes before the first block: genesis, limits, and what traders prefer.
 
 Each history prefers a few topics and markets: if everything is equally likely, few things meet.
 """
@@ -13,7 +13,6 @@ from unittest.mock import patch
 from msgspec.structs import replace
 
 from outcry.exchange import Exchange
-from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.genesis import (
     Budget,
     ExchangeGenesis,
@@ -30,8 +29,6 @@ from outcry.features.crosschain.types import terms
 from outcry.features.feeds.types.records import TIME_MS_MAX
 from outcry.features.funds.rules import tickets
 from outcry.primitives.codec import AMOUNT_MAX
-from outcry.primitives.evm.guard import GUARDED_VERSION
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from tests.all_features.ledgers.lock_ledger import UnsignedWallet
 from tests.all_features.work import exchange_modules
 from tests.exchange.pool_world import KEYS
@@ -72,7 +69,6 @@ LIMITS = re.compile(
 class Scenario:
     """The settings of one history.
 
-    versions  the version of the protocol from each of these heights on
     traders   the owners who send most transactions
     wealth    by token, the units of a usual deposit
     focus     the markets that get most orders: spot, auction, listed, perpetual, one or all
@@ -82,7 +78,6 @@ class Scenario:
 
     seed: int
     genesis: ExchangeGenesis
-    versions: dict[int, int]
     first_ms: int
     traders: tuple[bytes, ...]
     wealth: tuple[int, ...]
@@ -157,13 +152,9 @@ def scenario_of(seed: int) -> Scenario:
     focus["liquidity"] = focus["funds"] = focus["shop"] = "spot"
     has_small_limits = rng.random() < 0.3
     latest_ms = LATEST_MS.get(main, 2**53)
-    versions = _versions(rng)
-    if genesis.pays_notes and versions[1] >= BALLOTS_VERSION:
-        genesis = replace(genesis, vault_version=GUARDED_VERSION)
     return Scenario(
         seed=seed,
         genesis=genesis,
-        versions=versions,
         first_ms=rng.choice([0, 1_800_000_000_000, 1_800_000_000_000, latest_ms]),
         traders=tuple(rng.sample(OWNERS, rng.choice([2, 3, 5]))),
         wealth=rng.choice([usual, usual, (AMOUNT_MAX // 7,) * len(TOKENS)]),
@@ -180,15 +171,6 @@ def scenario_of(seed: int) -> Scenario:
         ),
         has_small_limits=has_small_limits,
     )
-
-
-def _versions(rng: Random) -> dict[int, int]:
-    """Half of the histories begin with the newest version, and the others reach it."""
-    version = rng.choice([1, rng.randint(1, NEWEST), NEWEST - 1, NEWEST, NEWEST, NEWEST])
-    versions = {1: version}
-    for height in sorted(rng.sample(range(10, HISTORY_BLOCKS * 2 // 3), NEWEST - version)):
-        versions[height] = version = min(NEWEST, version + rng.choice([1, 1, 2]))
-    return versions
 
 
 def _genesis(rng: Random, topic: str) -> ExchangeGenesis:
@@ -226,7 +208,7 @@ def _genesis(rng: Random, topic: str) -> ExchangeGenesis:
         fees=generous if topic == "money" else rng.choice([FeeRules(), generous, generous]),
         storage=StorageRules(free_bytes=2**20, units_per_gib=rng.choice([0, 10**6])),
         funding_ms=rng.choice([1_000, 60_000]),
-        vault_version=1 if is_bare else 2,
+        vault_version=1 if is_bare else rng.choice([2, 3, 3, 3]),
         pool=None if is_bare or topic == "resolutions" else pool_terms(rng),
     )
 

@@ -34,13 +34,12 @@ _alone = threading.Lock()  # a history changes the modules of its process
 
 @dataclass
 class Report:
-    """The sums of a search. `known` counts the histories that a known fault has ended."""
+    """The sums of a search."""
 
     histories: int = 0
     blocks: int = 0
     seconds: float = 0
     findings: list[Finding] = field(default_factory=list)
-    known: Counter[str] = field(default_factory=Counter)
     seen: Counter[str] = field(default_factory=Counter)
 
     def add(self, outcome: Outcome) -> None:
@@ -48,8 +47,6 @@ class Report:
         self.histories += 1
         self.blocks += outcome.blocks
         self.seen += outcome.seen
-        if outcome.known:
-            self.known[outcome.known] += 1
         if outcome.finding is not None:
             self.findings.append(outcome.finding)
 
@@ -68,10 +65,10 @@ def run_with_circuit(seed: int) -> Outcome:
     return outcome
 
 
-def run_profit_seed(seed: int, version: int) -> Outcome:
-    """`run_seed` for a history that looks for profit under one version of the protocol."""
+def run_profit_seed(seed: int) -> Outcome:
+    """`run_seed` for a history that looks for profit."""
     with _alone:
-        return run_for_profit(seed, version)
+        return run_for_profit(seed)
 
 
 def search(

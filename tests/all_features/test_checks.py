@@ -12,11 +12,11 @@ from outcry.exchange.money.money import Money
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.expiry import Expiries
-from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types import actions
 from outcry.exchange.types.genesis import PPM, Market
 from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
 from outcry.features.perpetuals.rules.feature import ROLLUP_MOVE_PPM
+from outcry.features.perpetuals.types.events import DebtCancelled
 from outcry.features.pricing.rules import Budgets
 from outcry.features.staking.rules.stakes import Staking
 from outcry.node.api.channels import account_events
@@ -24,19 +24,20 @@ from outcry.node.execution import recording
 from tests.all_features.findings import Violation
 from tests.all_features.history import run_history
 from tests.all_features.ledger import Ledger
+from tests.all_features.planted import negative_child
 from tests.all_features.rest import check_rest
 from tests.all_features.scenario import TOPICS, scenario_of
 from tests.all_features.search import run_seed
 from tests.all_features.values import Draw
 from tests.all_features.work import counting_steps, measured
-from tests.exchange.perpetual_world import BTC, FIRST, PerpetualWorld
+from tests.exchange.perpetual_world import BTC, FIRST, LARGE_FUND, USD, PerpetualWorld, of
 from tests.exchange.world import BASE, FEES, QUOTE, World, buy, sell
 
 IOC = actions.Lifetime.IOC
 
 
 class Accounted(World):
-    """A world on version 5 in which only the ledger looks at blocks."""
+    """A world in which only the ledger looks at blocks."""
 
     def make_exchange(self, **changes):
         exchange = super().make_exchange(**changes)
@@ -44,7 +45,6 @@ class Accounted(World):
         return exchange
 
     def carry_out(self, block):
-        block = replace(block, version=5)
         result = self.exchange.apply(block)
         self.ledger.check(block, result)
         return result
@@ -63,9 +63,25 @@ def test_the_ledger_finds_the_theft_by_a_negative_child_order():
         )
     )
     world.run(friend.envelope(buy(101, 2)))
-    with pytest.raises(Violation, match=r"Filled: order \d+ cannot trade -\d+ lots"):
+    with (
+        negative_child(),
+        pytest.raises(Violation, match=r"Filled: order \d+ cannot trade -\d+ lots"),
+    ):
         world.run(victim.envelope(sell(101, 2, lifetime=IOC)))
     assert sum(world.balance(victim, QUOTE)) < 100_000
+
+
+class AccountedPerpetuals(Accounted, PerpetualWorld):
+    pass
+
+
+def test_a_debt_beyond_what_an_event_can_say_costs_others_no_more_than_was_lost():
+    world = AccountedPerpetuals(LARGE_FUND)
+    world.set_price(1_000)
+    long, short = world.trader(10**10 * USD), world.trader(10**10 * USD)
+    world.trade(long, short, 9 * 10**10, 1_000)
+    assert of(world.set_price(2**31 - 1), DebtCancelled)
+    assert world.perpetuals.funds().shared > 2**64
 
 
 def changed(owner, name, change):
@@ -130,7 +146,7 @@ def test_a_mistake_is_found_by_its_check(topic, plant, expected):
 
 
 def test_the_prices_of_the_rest_check_make_no_rollup_block_due():
-    world = PerpetualWorld(version=NEWEST)
+    world = PerpetualWorld()
     lowest = FIRST[BTC] * (PPM - ROLLUP_MOVE_PPM) // PPM + 1
     for _ in range(30):
         world.prices[BTC] = max(lowest, world.prices[BTC] * 997 // 1_000)

@@ -8,12 +8,9 @@ from typing import get_args
 import pytest
 
 from outcry.exchange import EntryKind, Refused, Void
-from outcry.exchange.admission import SINCE
 from outcry.exchange.envelope import Transaction
-from outcry.exchange.protocol import NEWEST
-from outcry.features.perpetuals.rules.atomic_orders import AtomicOrders
+from outcry.exchange.protocol import FEATURE_OF
 from tests.all_features.actions import ACTIONS
-from tests.all_features.known_seeds import as_when_found
 from tests.all_features.scenario import HISTORY_BLOCKS, LIMITS, TOPICS, scenario_of
 from tests.all_features.search import run_seed, search
 from tests.all_features.traffic import ENTRIES, TRANSACTIONS
@@ -35,10 +32,9 @@ PROVEN = (
 )
 PAY = ("event RewardsAccrued", "event FeesForfeited")
 WANTED = {
-    *(kind.__name__ for kind in (*SINCE, *KINDS_OF_TRANSACTIONS)),
+    *(kind.__name__ for kind in (*FEATURE_OF, *KINDS_OF_TRANSACTIONS)),
     *(f"entry {kind.name}" for kind in EntryKind),
     *(f"event {name}" for name in ("Slashed", "Jailed", "Released", "Liquidating", "RollupCut")),
-    "upgrade",
     "restore",
     "light withdrawal",
     "spread rollup",
@@ -57,17 +53,17 @@ WANTED = {
 
 
 def test_the_tables_have_every_action_transaction_and_entry():
-    assert ACTIONS.keys() == SINCE.keys()
+    assert ACTIONS.keys() == FEATURE_OF.keys()
     assert TRANSACTIONS.keys() == KINDS_OF_TRANSACTIONS
     assert ENTRIES.keys() == set(EntryKind)
     assert {row.topic for row in ACTIONS.values()} == set(TOPICS)
 
 
-def test_no_check_fails_in_a_history_with_all_topics_and_an_upgrade():
+def test_no_check_fails_in_a_history_with_all_topics():
     scenarios = (one for one in map(scenario_of, count()) if set(one.topics) == set(TOPICS))
-    outcome = run_seed(next(one.seed for one in scenarios if one.versions[1] == NEWEST - 1))
+    outcome = run_seed(next(scenarios).seed)
     assert outcome.finding is None, outcome.finding.line
-    assert (outcome.blocks, outcome.seen["upgrade"]) == (HISTORY_BLOCKS, 1)
+    assert outcome.blocks == HISTORY_BLOCKS
 
 
 @pytest.mark.long
@@ -90,28 +86,11 @@ def test_everything_succeeds_in_some_history_and_no_check_fails():
 
 
 @pytest.mark.long
-def test_a_debt_beyond_what_an_event_can_say_costs_others_no_more_than_was_lost(monkeypatch):
-    """In this history a price rises 200,000-fold against a large short position."""
-    for kind in AtomicOrders.actions:  # with them the seed gives another history
-        monkeypatch.setitem(ACTIONS, kind, ACTIONS[kind]._replace(weight=0))
-    with as_when_found():
-        outcome = run_seed(303_763)
-    assert outcome.finding is None, outcome.finding.line
-    assert outcome.seen["event DebtCancelled"]
-
-
-@pytest.mark.long
 def test_as_many_histories_pass_as_there_is_time_for():
     first = int(os.environ.get("OUTCRY_LONG_FIRST_SEED", LONG_FIRST_SEED))
     report = search(range(first, first + 10**8), seconds=seconds_of_a_search())
     assert not report.findings, "\n".join(finding.line for finding in report.findings)
     assert report.blocks > 0
-
-
-def test_histories_begin_with_every_version_and_end_with_the_newest():
-    versions = [list(scenario_of(seed).versions.values()) for seed in range(300)]
-    assert {one[0] for one in versions} == set(range(1, NEWEST + 1))
-    assert {one[-1] for one in versions} == {NEWEST}
 
 
 def test_small_limits_are_restored():

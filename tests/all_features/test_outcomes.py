@@ -9,7 +9,6 @@ from unittest.mock import patch
 import pytest
 from msgspec.structs import replace
 
-from outcry.exchange.protocol import NEWEST
 from outcry.exchange.work.allowance import Allowance
 from outcry.features.feeds.rules import Feeds, counting
 from outcry.features.feeds.rules.averages import Average
@@ -21,7 +20,7 @@ from tests.all_features.ledgers.feed_ledger import FeedLedger
 from tests.all_features.ledgers.outcome_ledger import OutcomeLedger
 from tests.all_features.profit import outcomes
 from tests.all_features.profit.test_profit import beginning, first_finding
-from tests.all_features.scenario import scenario_of, seeds_of
+from tests.all_features.scenario import seeds_of
 from tests.all_features.test_checks import changed
 
 pytestmark = pytest.mark.long
@@ -41,9 +40,7 @@ STATES = {
 
 
 def seeds():
-    """Those whose histories have outcome markets from the start."""
-    found = seeds_of("outcomes", range(SEEDS_MAX))
-    return (seed for seed in found if scenario_of(seed).versions[1] == NEWEST)
+    return iter(seeds_of("outcomes", range(SEEDS_MAX)))
 
 
 def test_histories_reach_every_state_and_no_check_fails():
@@ -111,5 +108,5 @@ TRICKS = {
 
 @pytest.mark.parametrize("strategy", TRICKS)
 def test_a_trick_pays_only_without_the_rule_that_stops_it(strategy):
-    finding = beginning(first_finding(strategy, NEWEST, *TRICKS[strategy]).seed).finding
+    finding = beginning(first_finding(strategy, *TRICKS[strategy]).seed).finding
     assert finding is None, finding.line

@@ -5,23 +5,14 @@ from itertools import chain, count, islice
 
 import pytest
 
-from outcry.exchange.protocol import NEWEST
 from tests.all_features import planted
 from tests.all_features.history import run_history
-from tests.all_features.known_seeds import as_when_found
 from tests.all_features.scenario import scenario_of
 from tests.sizes import sized
 
 HISTORIES_MAX = 200  # usually it takes fewer than twenty
 # Tried first: the search for them is long.
-KNOWN_SEEDS = sized(
-    {
-        planted.negative_child: [1523],
-        planted.exit_in_closed_market: [201],
-        planted.endless_market_end: [44],
-    },
-    {},
-)
+KNOWN_SEEDS = sized({}, {})
 
 
 def has_parent_orders(scenario):
@@ -54,9 +45,7 @@ FAULTS = [  # the mistake, the scenarios in which it can show, and its finding
 @pytest.mark.long
 def test_a_planted_fault_is_found(plant, fits, expected):
     """The histories are those of every search; to save time, others are left out."""
-    scenarios = (one for one in map(scenario_of, count()) if one.versions[1] == NEWEST)
-    seeds = islice((one.seed for one in scenarios if fits(one)), HISTORIES_MAX)
-    with as_when_found():
-        known = [run_history(seed, plant).finding for seed in KNOWN_SEEDS.get(plant, ())]
-    findings = filter(None, chain(known, (run_history(seed, plant).finding for seed in seeds)))
+    fitting = (one.seed for one in map(scenario_of, count()) if fits(one))
+    seeds = chain(KNOWN_SEEDS.get(plant, ()), islice(fitting, HISTORIES_MAX))
+    findings = filter(None, (run_history(seed, plant).finding for seed in seeds))
     assert any(re.search(expected, finding.line) for finding in findings)

@@ -5,7 +5,6 @@ from unittest.mock import patch
 
 import pytest
 
-from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.actions import CancelAll
 from outcry.features.proven.rules import Proven
 from outcry.features.proven.rules.pending_reports import PendingReports
@@ -15,7 +14,7 @@ from outcry.features.states.rules.sequencer import Sequencer
 from outcry.features.states.types.slots import Source
 from tests.all_features.history import run_history
 from tests.all_features.proven_blocks import CircuitBlocks
-from tests.all_features.scenario import scenario_of, seeds_of
+from tests.all_features.scenario import seeds_of
 from tests.all_features.search import Report, run_with_circuit
 from tests.all_features.test_checks import changed
 from tests.sizes import sized
@@ -26,9 +25,7 @@ SEEDS_MAX = 2_000
 
 
 def seeds():
-    """Those whose histories have proven markets from the start."""
-    found = seeds_of("proven", range(SEEDS_MAX))
-    return (seed for seed in found if scenario_of(seed).versions[1] == NEWEST)
+    return iter(seeds_of("proven", range(SEEDS_MAX)))
 
 
 def test_the_real_circuit_takes_every_block_also_after_a_revert():

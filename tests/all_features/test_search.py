@@ -46,8 +46,6 @@ def test_an_interrupted_search_reports_what_it_has_done():
         "--blocks 0",
         "--minutes nan",
         "--workers 0",
-        "--protocol 7",
-        "--profit --protocol 6",
         "--profit --circuit",
         "--json .",
         "--json no/file",

@@ -6,7 +6,6 @@ from itertools import accumulate, product
 from msgspec.structs import replace
 
 from outcry.exchange import Admitted, EntryKind, Refused, Void, claimed, unsealed
-from outcry.exchange.admission import SINCE
 from outcry.exchange.envelope import Authorization, Envelope, SealedEnvelope, SignedWithdrawal
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.system_accounts import insurance_address, reserve_address
@@ -43,10 +42,7 @@ from tests.all_features.generators import (  # noqa: F401
     stake_actions,
     token_actions,
 )
-from tests.all_features.generators.outcome_actions import (
-    next_voters_version,
-    preferred_outcome_action,
-)
+from tests.all_features.generators.outcome_actions import as_next_voter, preferred_outcome_action
 from tests.all_features.generators.pool_actions import rest_of_group
 from tests.all_features.generators.proposal_actions import agreed_proposal
 from tests.all_features.generators.proven_actions import preferred_action
@@ -56,7 +52,7 @@ from tests.exchange.world import DOMAIN, NETWORK, InboxChain
 
 FLOOD_BYTES_MAX = 8_000  # of one envelope's actions
 FLOOD_SUBACCOUNTS = (2, 3)
-RARE_WEIGHT = 0.02  # of an action whose topic the scenario lacks, or whose version has not begun
+RARE_WEIGHT = 0.02  # of an action whose topic the scenario lacks
 SEALED = Sealed(bytes(32), b"", b"", b"")
 
 Transaction = Admitted | Refused
@@ -72,7 +68,9 @@ class Traffic:
         self.draw = draw
         self.inbox = InboxChain()
         self._count = 0
-        self._weights: dict[int, list[float]] = {}
+        topics = draw.scenario.topics
+        weights = (row.weight * (topics.count(row.topic) or RARE_WEIGHT) for row in _ROWS)
+        self._weights = list(accumulate(weights))
 
     def open_accounts(self) -> list[Transaction]:
         """Deposit for all owners, the insurance and the reserve."""
@@ -178,7 +176,7 @@ class Traffic:
             if holder and draw.chance(0.9):
                 draw.account = known(holder)
                 batch.append(self.envelope([action]))
-                action = next_voters_version(action)
+                action = as_next_voter(action)
         return batch
 
     def actions(self, first: Row | None = None) -> list[Action]:
@@ -195,20 +193,12 @@ class Traffic:
 
     def _row(self) -> Row:
         """Orders and their cancellations are frequent under every topic."""
-        draw, version = self.draw, self.draw.exchange.version
+        draw = self.draw
         if preferred := preferred_action(draw) or preferred_outcome_action(draw):
             return ACTIONS[preferred]
         if draw.chance(0.25):
             return ACTIONS[Place] if draw.chance(0.7) else draw.choice(_ORDERS)
-        if version not in self._weights:
-            topics = draw.scenario.topics
-            self._weights[version] = list(
-                accumulate(
-                    row.weight * (topics.count(row.topic) * (SINCE[kind] <= version) or RARE_WEIGHT)
-                    for kind, row in ACTIONS.items()
-                )
-            )
-        return draw.choices(_ROWS, cum_weights=self._weights[version])[0]
+        return draw.choices(_ROWS, cum_weights=self._weights)[0]
 
     def _action(self, row: Row) -> Action:
         action = row.generate(self.draw)
@@ -353,7 +343,6 @@ ENTRIES: dict[EntryKind, tuple[float, Callable[[Traffic], object]]] = {
 }
 """Each kind of inbox entry: the probability of one in a block, and how to write it."""
 
-for _kind in sorted((kind for kind in ACTIONS if SINCE[kind] >= 7), key=lambda kind: kind.__name__):
-    ACTIONS[_kind] = ACTIONS.pop(_kind)  # so that no history depends on the order of imports
-_ROWS = list(ACTIONS.values())
+_ROWS = [ACTIONS[kind] for kind in sorted(ACTIONS, key=lambda kind: kind.__name__)]
+"""By name, so that no history depends on the order of imports."""
 _ORDERS = [row for row in _ROWS if row.topic in ("orders", "triggers")]

@@ -1,14 +1,22 @@
 """An exchange with perpetual markets, whose four validators report what a test says."""
 
+from contextlib import contextmanager
 from dataclasses import replace
 
 from outcry.exchange import BlockInput, Reported
 from outcry.exchange.money.system_accounts import insurance_address
-from outcry.exchange.types.actions import SIZE_LOTS_MAX, Conditional, Lifetime, Reduce, SelfTrade
+from outcry.exchange.types.actions import (
+    SIZE_LOTS_MAX,
+    Conditional,
+    Lifetime,
+    Pay,
+    Reduce,
+    SelfTrade,
+)
 from outcry.exchange.types.genesis import Market, Token
 from outcry.features.perpetuals.types.actions import AddMargin, SetLeverage
 from outcry.primitives.prices import Price
-from tests.exchange.world import NETWORK, Trader, World, buy, codes, observed, sell
+from tests.exchange.world import FEES, NETWORK, Trader, World, buy, codes, observed, sell
 
 XOM, USD_TOKEN, ETH_TOKEN, BTC_TOKEN = range(4)
 SPOT, BTC, ETH, XOM_PERP = range(4)
@@ -19,6 +27,7 @@ MARKETS = [Market("XOM-USD", XOM, USD_TOKEN, 10**6, 1, 1_000, 2_000)]
 FIRST = {BTC: 600_000, ETH: 300_000, XOM_PERP: 100_000}
 NEVER_MS = 10**15  # as `funding_ms`: nobody pays any
 INSURANCE = insurance_address(NETWORK)
+LARGE_FUND = 10**10 * USD  # with it, no open interest of a test needs the gap margin
 WALLET = 1_000_000 * USD  # what each trader has beside the margin
 
 
@@ -112,6 +121,23 @@ class PerpetualWorld(World):
         for trader, order in orders[::-1] if taker is seller else orders:
             result = self.must(trader, order)
         return result
+
+    @contextmanager
+    def large_fund(self):
+        """The insurance fund has `LARGE_FUND` more, and then loses that, as if to old debts.
+
+        So positions open at the highest leverage, and later meet a fund that cannot cover them.
+        """
+        now = self.exchange.time_ms
+        self.run(report=[self.chain.add(INSURANCE, USD_TOKEN, LARGE_FUND)], time_ms=now)
+        yield
+        loss = self.chain.act(INSURANCE, Pay(USD_TOKEN, LARGE_FUND, FEES))
+        assert codes(self.run(report=[loss], time_ms=self.exchange.time_ms)) == []
+
+    def insured_trade(self, *terms):
+        """A `trade` from the time of a `large_fund`."""
+        with self.large_fund():
+            return self.trade(*terms)
 
     def tick(self, *transactions, said=None, ms=1_000, report=()):
         """A block so much later, in which each validator has `said` its ticks by market, a list

@@ -89,7 +89,7 @@ def _void_feeds(draw: Draw) -> Action:
     return VoidFeeds([draw.one(*feeds).number if feeds else 1 for _ in range(draw.one(1, 2))])
 
 
-def next_voters_version(action: Action) -> Action:
+def as_next_voter(action: Action) -> Action:
     """Operators who void the same feeds need not name them in the same order."""
     return VoidFeeds(action.feeds[::-1]) if isinstance(action, VoidFeeds) else action
 

@@ -13,7 +13,6 @@ from outcry.features.staking.types.events import (
     Slashed,
     StakeChanged,
 )
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from tests.all_features.findings import require
 from tests.all_features.ledger import STAKE, WALLET, Ledger, rule
 
@@ -65,7 +64,6 @@ def _epoch_closed(ledger: Ledger, event: EpochClosed) -> None:
 @rule(Rewarded)
 def _rewarded(ledger: Ledger, event: Rewarded) -> None:
     """Rule: the reserve and the pool of fees pay what an epoch has brought."""
-    require(ledger.block.epoch or ledger.block.version >= BALLOTS_VERSION, "no epoch begins")
     ledger.stakes.pay(event)
     payer = ledger.reserve if event.source == "emission" else ledger.pool
     ledger.move(payer, event.operator, event.token, event.units)

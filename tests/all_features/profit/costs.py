@@ -17,7 +17,7 @@ from tests.all_features.profit.setting import DOLLAR, outside_value
 
 RENT_PART_MIN = 0.5  # of the list price of storage that fees have to cover
 
-# The most that an owner may get, under any version. These are steps that the driver has counted,
+# The most that an owner may get. These are steps that the driver has counted,
 # so the check does not depend on what the exchange's own meter counts or misses.
 FREE_STEPS = 30_000  # once
 EXIT_STEPS_PER_S = 100

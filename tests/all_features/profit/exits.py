@@ -94,4 +94,4 @@ class ExitTrial:
         limits = exchange.context.get(OutflowLimits)
         is_held = limits is not None and limits.wait_ms(self._account, self._token, 0) > 0
         moment = exchange.height + 1, exchange.time_ms + (DAY_MS if is_held else 0)
-        return BlockInput(*moment, (), reports, epoch, exchange.version, proofs=Verdicts())
+        return BlockInput(*moment, (), reports, epoch, proofs=Verdicts())

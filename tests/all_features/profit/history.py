@@ -1,6 +1,6 @@
 """A history in which strategies and random traders try to gain from honest owners.
 
-outcome = run_for_profit(seed, version=7)
+outcome = run_for_profit(seed)
 """
 
 from collections import Counter
@@ -8,7 +8,6 @@ from dataclasses import replace
 
 from outcry.exchange import BlockInput, BlockResult, Exchange, Refused, Void
 from outcry.exchange.money.conservation import DAY_MS
-from outcry.exchange.protocol import NEWEST
 from tests.all_features.blocks import Blocks
 from tests.all_features.findings import Finding, Outcome
 from tests.all_features.history import History, started
@@ -23,14 +22,13 @@ from tests.all_features.scenario import USD, XOM, Scenario
 from tests.all_features.traffic import Transaction
 from tests.all_features.work import steps_by_owner
 
-FIRST_VERSION = 7  # earlier ones have neither pools nor a marketplace
 SAMPLE_BLOCKS = 25  # between two runs of the checks that need a snapshot
 BUSY_MS = 100  # between blocks while envelopes are carried over
 
 
-def run_for_profit(seed: int, version: int = NEWEST) -> Outcome:
-    """Run the history of a seed under one version of the protocol, up to its first finding."""
-    with started(ProfitHistory, profit_scenario(seed, version)) as history:
+def run_for_profit(seed: int) -> Outcome:
+    """Run the history of a seed up to its first finding."""
+    with started(ProfitHistory, profit_scenario(seed)) as history:
         return history.run()
 
 
@@ -100,8 +98,8 @@ class ProfitHistory(History):
         self._steps = Counter[bytes]()
 
     def step(self) -> Finding | None:
-        finding, options = super().step(), f" --profit --protocol {self.block.version}"
-        return finding and replace(finding, options=options)
+        finding = super().step()
+        return finding and replace(finding, options=" --profit")
 
     def _make_blocks(self, scenario: Scenario, exchange: Exchange) -> Blocks:
         return ProfitBlocks(ProfitDraw(scenario, exchange), self.outcome)

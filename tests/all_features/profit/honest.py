@@ -8,7 +8,6 @@ from outcry.features.amm.types.actions import AddLiquidity, SetCover
 from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.types import actions as shop
 from outcry.features.staking.types.delegation import Delegate, Unbond
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from tests.all_features.profit.outcomes import bookmaker, forecaster
 from tests.all_features.profit.owners import Owners, Script
 from tests.all_features.profit.setting import (
@@ -133,8 +132,6 @@ def seller(owners: Owners) -> Script:
 
 def delegator(owners: Owners) -> Script:
     """Delegate to a founder and unbond half of it, and accept only that validator's slashes."""
-    if owners.draw.scenario.versions[1] < BALLOTS_VERSION:
-        return
     owner = yield from owners.join(10_000, role="delegator")
     owners.send(owner, Delegate(OWNERS[0], 10_000 * COIN))
     yield from [None] * owners.draw.randint(10, 100)

@@ -56,7 +56,7 @@ def bound_at(price: int) -> int:
 
 @dataclass(frozen=True)
 class ProfitScenario(Scenario):
-    """A scenario with one version of the protocol, in which more limits can be small."""
+    """A scenario in which more limits can be small."""
 
     changes_parameters = False  # the honest owners have agreed to those of the genesis
 
@@ -70,14 +70,13 @@ class ProfitScenario(Scenario):
             yield
 
 
-def profit_scenario(seed: int, version: int) -> ProfitScenario:
-    """The scenario of a seed, which is the same under each version."""
+def profit_scenario(seed: int) -> ProfitScenario:
+    """The scenario of a seed."""
     rng = Random(f"profit {seed}")
     main = TOPICS[seed % len(TOPICS)]
     return ProfitScenario(
         seed=seed,
         genesis=_genesis(rng),
-        versions={1: version},
         first_ms=1_800_000_000_000,
         traders=tuple(rng.sample(OWNERS, 3)),
         wealth=tuple(RANDOM_DOLLARS * 100 * token.void_bond_units for token in TOKENS),
@@ -110,6 +109,5 @@ def _genesis(rng: Random) -> ExchangeGenesis:
         staking=make_staking(operators=operators, unbonding_epochs=1),
         fees=rng.choice([FEES, replace(FEES, tiers=[])]),
         storage=StorageRules(free_bytes=2**17, units_per_gib=COIN),
-        vault_version=2,
         pool=pool_terms(rng),
     )

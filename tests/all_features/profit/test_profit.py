@@ -1,7 +1,7 @@
-"""The search for profit finds the tricks that pay under version 7, and none under the newest."""
+"""The search for profit finds no trick that pays, unless the rule that stops it is taken out."""
 
 import re
-from contextlib import nullcontext
+from contextlib import contextmanager, nullcontext
 from unittest.mock import patch
 
 import pytest
@@ -10,11 +10,14 @@ from outcry.exchange.money.owners import Owners
 from outcry.exchange.money.volumes import Volumes
 from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.pauses import action_pause
-from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.work.allowance import Allowance
-from outcry.features.amm.rules.safeguards import CoverBaselines, GuardedQuotes
-from outcry.features.marketplace.rules.safeguards import ShopSafeguards
+from outcry.features.amm.rules import Amm
+from outcry.features.amm.rules.cover import Cover
+from outcry.features.amm.rules.quoting import QuoteGuard
+from outcry.features.marketplace.rules.arbiters import Arbiters
+from outcry.features.marketplace.rules.reviews import Reviews
+from outcry.features.pricing.rules import reference_prices
 from outcry.features.pricing.rules.paid_volumes import PaidVolumes
 from tests.all_features.__main__ import main
 from tests.all_features.findings import Violation
@@ -38,30 +41,50 @@ RARE_SEEDS = [
     20_078,  # a bond is taken from the margin
     20_357,  # the proven state's inbox has a burst of new keys
 ]
-FINDINGS = {
-    strategies.trigger_stops: "profit: .* from the holder",
-    strategies.walk_thin_pool: "work: ",
-    strategies.claim_cover: "profit: .* from the sponsor",
-    strategies.force_halt: "profit: others have ended an order of the maker",
-    strategies.judge_own_appeal: "profit: .* from the seller",
-    strategies.repeat_refused_exit: "work: ",
-    strategies.inflate_volume: "privileges: .* fee tier",
-    strategies.inflate_price: "privileges: .* services",
-    strategies.store_reviews: "storage: .* keeps",
+
+
+def without(owner, method):
+    return changed(owner, method, lambda *_: None)
+
+
+@contextmanager
+def pools_that_cross_their_books():
+    with (
+        patch.multiple(QuoteGuard, allows=lambda *_: True, audit=lambda *_: None),
+        patch.object(Amm, "firm_key", lambda _, side: side.best_key),
+    ):
+        yield
+
+
+def any_trade_sets_the_price():
+    return patch.multiple(reference_prices, MOVE_FACTOR=10**12, PERIOD_MICRODOLLARS_MIN=1)
+
+
+all_volume_counts = changed(PaidVolumes, "_paid_part", lambda *given: given[-1])
+
+TRICKS = {  # the mistake that lets each pay, and its finding
+    strategies.trigger_stops: (pools_that_cross_their_books, "profit: .* from the holder"),
+    strategies.walk_thin_pool: (without(Allowance, "charge"), "work: "),
+    strategies.claim_cover: (without(Cover, "_wait"), "profit: .* from the sponsor"),
+    strategies.force_halt: (pools_that_cross_their_books, "profit: .* an order of the maker"),
+    strategies.judge_own_appeal: (without(Arbiters, "_note_raise"), "profit: .* from the seller"),
+    strategies.repeat_refused_exit: (without(Allowance, "charge"), "work: "),
+    strategies.inflate_volume: (all_volume_counts, "privileges: .* fee tier"),
+    strategies.inflate_price: (any_trade_sets_the_price, "privileges: .* services"),
+    strategies.store_reviews: (without(Reviews, "_charge"), "storage: .* keeps"),
 }
 
 
-def beginning(seed, version=NEWEST, plant=nullcontext):
-    with started(ProfitHistory, profit_scenario(seed, version), plant) as history:
+def beginning(seed, plant=nullcontext):
+    with started(ProfitHistory, profit_scenario(seed), plant) as history:
         return history.run(STRATEGY_BLOCKS)
 
 
-def first_finding(strategy, version, plant=nullcontext, expected=None):
+def first_finding(strategy, plant, expected):
     """The first expected finding that a strategy causes alone, and with the real limits."""
-    expected = expected or FINDINGS[strategy]
     for seed in range(STRATEGIES.index(strategy), SEEDS_MAX, len(STRATEGIES)):
-        if not profit_scenario(seed, version).has_small_limits:
-            outcome = beginning(seed, version, plant)
+        if not profit_scenario(seed).has_small_limits:
+            outcome = beginning(seed, plant)
             is_alone = sum(name.startswith("strategy") for name in outcome.seen) == 1
             if is_alone and outcome.finding and re.search(expected, outcome.finding.line):
                 return outcome.finding
@@ -70,46 +93,26 @@ def first_finding(strategy, version, plant=nullcontext, expected=None):
 
 @pytest.mark.exhaustive
 @pytest.mark.essential
-@pytest.mark.parametrize("strategy", FINDINGS)
-def test_a_trick_is_found_under_version_7_and_does_not_pay_under_the_newest(strategy):
-    finding = beginning(first_finding(strategy, 7).seed).finding
+@pytest.mark.parametrize("strategy", TRICKS)
+def test_a_trick_pays_only_without_the_rule_that_stops_it(strategy):
+    finding = beginning(first_finding(strategy, *TRICKS[strategy]).seed).finding
     assert finding is None, finding.line
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    ("strategy", "rule"),
-    [
-        (strategies.claim_cover, CoverBaselines),
-        (strategies.trigger_stops, GuardedQuotes),
-        (strategies.force_halt, GuardedQuotes),
-        (strategies.judge_own_appeal, ShopSafeguards),
-        (strategies.store_reviews, ShopSafeguards),
-        (strategies.inflate_volume, PaidVolumes),
-    ],
-)
-def test_a_trick_is_found_again_without_the_rule_that_stops_it(strategy, rule):
-    assert first_finding(strategy, NEWEST, changed(rule, "is_in", lambda *_: False))
-
-
-@pytest.mark.long
 @pytest.mark.parametrize("seed", sorted({*range(sized(len(STRATEGIES), 200)), *RARE_SEEDS}))
-def test_nothing_is_found_under_the_newest_version(seed):
+def test_nothing_is_found_in_a_whole_history(seed):
     finding = run_for_profit(seed).finding
     assert finding is None, finding.line
 
 
 @pytest.mark.long
 def test_the_line_of_a_finding_replays_it(capsys):
-    line = first_finding(strategies.inflate_volume, 7).line
-    assert main(line.partition("#")[0].split()[3:]) == 1
+    plant, expected = TRICKS[strategies.inflate_volume]
+    line = first_finding(strategies.inflate_volume, plant, expected).line
+    with plant():
+        assert main(line.partition("#")[0].split()[3:]) == 1
     assert capsys.readouterr().out.startswith(line)
-
-
-@pytest.mark.long
-def test_work_that_the_meter_does_not_charge_is_found():
-    plant = changed(Allowance, "charge", lambda *_: None)
-    assert first_finding(strategies.walk_thin_pool, NEWEST, plant).check == "work"
 
 
 @pytest.mark.long
@@ -125,7 +128,7 @@ def test_state_that_grows_without_any_work_is_found():
 @pytest.fixture
 def new_trial():
     """Makes trials for an owner who has dollars, in a state with all honest owners."""
-    with started(ProfitHistory, profit_scenario(1, NEWEST)) as history:
+    with started(ProfitHistory, profit_scenario(1)) as history:
         assert history.run(8).finding is None
         known = history.owners.exchange.accounts.known
         owner = next(one for one in OWNERS if known(one).wallets[USD].free)

@@ -33,8 +33,7 @@ class History:
 
     def play(self):
         steps = [self.lend, self.pledge, self.borrow, self.borrow, self.fall, self.wait, self.sell]
-        for step in range(STEPS):
-            self.world.version = 5 if step < STEPS // 2 else 6
+        for _ in range(STEPS):
             before, sales = self.share_value(), len(self.world.entries(Sold))
             with suppress(NotEnough):
                 self.dice.choice(steps)()

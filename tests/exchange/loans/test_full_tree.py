@@ -1,10 +1,10 @@
-"""What a full tree still takes from version 6 on, and what it costs to use up its spare leaves."""
+"""What a full tree still takes, and what it costs to use up its spare leaves."""
 
 import pytest
 from msgspec.structs import replace
 
 from outcry.exchange.money.conservation import DAY_MS
-from outcry.features.loans.rules import deals, spare
+from outcry.features.loans.rules import spare
 from outcry.features.loans.types.errors import PricesMoved
 from outcry.features.notes.lib.drafts import RelayBinding, draft
 from outcry.features.notes.lib.planning import Intent, plan
@@ -25,7 +25,7 @@ def fill(monkeypatch):
     pay the usual fee, and it then doubles with every second."""
 
     def fill(world):
-        monkeypatch.setattr(feature, "KEPT_LEAVES_MAX", world.notes.log.leaves)
+        monkeypatch.setattr(feature, "LONG_LEAVES_MAX", world.notes.log.leaves)
         for name in "CLASS_ITEMS_MAX", "USUAL_FEE_ITEMS_MAX", "DOUBLING_ITEMS":
             monkeypatch.setattr(spare, name, 2)
         return world
@@ -52,7 +52,7 @@ def fake(person, fee=FEE, *, gains=False, prices=NO_COLLATERAL):
 
 @pytest.mark.long
 def test_a_change_cannot_name_an_amount_in_the_slot_without_a_token(fill):
-    world = lent(version=6)
+    world = lent()
     spoiler = world.person(ETH=0.0001)
     fill(world)
     assert world.refusal(fake(spoiler, prices=(0, 0, 0, 1_000 * COIN))) == PricesMoved.code
@@ -60,7 +60,7 @@ def test_a_change_cannot_name_an_amount_in_the_slot_without_a_token(fill):
 
 @pytest.mark.long
 def test_fakes_with_real_proofs_keep_no_loan_from_being_rescued_repaid_and_emptied(fill):
-    world = lent(version=6)
+    world = lent()
     alice, spoiler = world.borrower(2_000, ETH=1), world.person(ETH=0.0001)
     alice.shield(USD=2_001)
     fill(world).set_price(240_000, ETH)
@@ -85,7 +85,7 @@ def surcharges(world, token=ETH_TOKEN):
 @pytest.mark.essential
 @pytest.mark.parametrize("gains", [True, False])
 def test_the_fee_doubles_only_for_the_token_and_direction_that_are_used(fill, gains):
-    world = lent(version=6)
+    world = lent()
     spoiler = world.person(ETH=0.0001)
     for _ in range(3):
         world.carry(fake(spoiler, gains=gains))  # these do not count: the tree has room
@@ -100,7 +100,7 @@ def test_the_fee_doubles_only_for_the_token_and_direction_that_are_used(fill, ga
 
 
 def test_who_raises_the_fee_gets_none_of_it_back_as_carrier(fill):
-    world = lent(version=6)
+    world = lent()
     spoiler = world.person(ETH=0.001)
     collected = fill(world).exchange.context.engine.collected
     before, earned = collected[ETH_TOKEN], world.balance(world.carrier, ETH_TOKEN)[0]
@@ -114,7 +114,7 @@ def test_who_raises_the_fee_gets_none_of_it_back_as_carrier(fill):
 
 
 def test_a_surcharge_counts_for_the_daily_limit(fill):
-    world = lent(version=6, day_units=FEE)
+    world = lent(day_units=FEE)
     spoiler = world.person(ETH=0.0001)
     world.tick(ms=2 * DAY_MS)
     fill(world)
@@ -124,7 +124,7 @@ def test_a_surcharge_counts_for_the_daily_limit(fill):
 
 
 def test_a_full_tree_takes_nothing_that_could_leave_again(fill):
-    world = lent(version=6)
+    world = lent()
     alice = world.borrower(1_000, ETH=1)
     fill(world)
     new = alice.borrowing(100), alice.opening(), world.people[0].lending(100)
@@ -132,7 +132,7 @@ def test_a_full_tree_takes_nothing_that_could_leave_again(fill):
 
 
 def test_large_deals_end_with_the_debts_and_shares_of_their_owner(fill):
-    world = lent(version=6)
+    world = lent()
     lender, _, spoiler = world.people[0], world.borrower(2_000, ETH=1), world.borrower(1_000, ETH=1)
     spoiler.shield(USD=5_000)
     spoiler.lend(1_001)
@@ -146,7 +146,7 @@ def test_large_deals_end_with_the_debts_and_shares_of_their_owner(fill):
 
 
 def test_dust_uses_up_only_the_room_of_its_own_size(fill):
-    world = lent(version=6)
+    world = lent()
     lender, alice, spoiler = world.people[0], world.borrower(2_000, ETH=1), world.borrower(5, ETH=1)
     fill(world)
     for _ in range(2):
@@ -160,16 +160,3 @@ def test_dust_uses_up_only_the_room_of_its_own_size(fill):
     alice.pledge(ETH=-0.00001)
     for dollars in 10, 1_000, 1_000, 1_000:
         world.carry(lender.redeeming(dollars * USD))
-
-
-def test_version_6_frees_loans_whose_spare_leaves_were_used_up(fill, monkeypatch):
-    world = lent()
-    alice = world.borrower(2_000, ETH=1)
-    monkeypatch.setattr(deals, "SPARE_LEAVES", 12)
-    fill(world)
-    for _ in range(3):
-        world.carry(alice.pledging(ETH_TOKEN, 1))
-    assert world.refusal(alice.borrowing(-1_000)) == TreeFull.code
-    world.version = 6
-    alice.borrow(-1_000)
-    alice.pledge(ETH=0.1)

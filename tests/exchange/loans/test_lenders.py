@@ -85,7 +85,7 @@ def test_the_index_stops_where_a_limit_is_still_an_amount():
 
 
 def test_interest_ends_where_a_snapshot_could_not_hold_the_claim():
-    world = lent(50_001, version=6)
+    world = lent(50_001)
     world.borrower(50_000, ETH=100)
     for _ in range(29):
         world.tick(ms=YEAR_MINUTES * MINUTE_MS)
@@ -95,7 +95,7 @@ def test_interest_ends_where_a_snapshot_could_not_hold_the_claim():
 
 
 def test_no_loan_makes_all_debts_more_than_an_amount():
-    world = lent(version=6)
+    world = lent()
     alice = world.borrower(ETH=1)
     world.lenders.claim = AMOUNT_MAX - 100 * USD
     alice.borrow(100)
@@ -184,22 +184,22 @@ def test_the_count_of_margins_leaves_out_what_the_pool_holds():
 
 def test_a_network_without_a_dollar_has_no_loans():
     world = PoolWorld()
-    world.version = 5
     assert codes(world.run(world.alice.envelope(Bid(0, 0, 0)))) == [NoLoans.code]
 
 
-@pytest.mark.parametrize(("version", "refusals"), [(7, []), (8, [PricesMoved.code])])
-def test_a_loan_between_two_full_minutes_is_free_only_before_version_8(version, refusals):
-    world = lent(1_000, version=version)
+def test_a_loan_between_two_full_minutes_is_not_free():
+    world = lent(1_000)
     borrower = world.borrower(1_000, ETH=1)
     borrower.shield(USD=10)
     assert world.lenders.index == ONE
     without_interest = dataclasses.replace(world.basis(), later=ONE)
-    assert codes(world.act(world.carrier, borrower.borrowing(-500, without_interest))) == refusals
+    assert codes(world.act(world.carrier, borrower.borrowing(-500, without_interest))) == [
+        PricesMoved.code
+    ]
 
 
 def test_the_least_margin_of_a_wallet_covers_the_last_minute_even_if_another_begins():
-    world = lent(1_000, version=8)
+    world = lent(1_000)
     borrower = world.borrower(1_000, ETH=1)
     unrounded = dataclasses.replace(world.basis(), later=ONE + up(2 * ONE, YEAR_MINUTES))
     repayment = borrower.borrowing(-500, unrounded)

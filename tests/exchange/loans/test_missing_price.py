@@ -12,16 +12,16 @@ from outcry.features.notes.types.errors import ProofWrong
 from outcry.features.perpetuals.rules.oracle import MARK_TICKS_MAX
 from outcry.primitives.notes.entries import Round, Sold
 from outcry.primitives.notes.operations import NO_COLLATERAL, Quote
-from tests.exchange.loan_world import COIN, lent
+from tests.exchange.loan_world import COIN, LoanWorld, lent
 from tests.exchange.perpetual_world import BTC, BTC_TOKEN, ETH, ETH_TOKEN, FIRST, USD
 from tests.exchange.world import NETWORK, restored
 
 DUST = 0.0001  # of a BTC: 6 dollars
 
 
-def fallen(*bitcoin, price=240_000, version=6):
+def fallen(*bitcoin, price=240_000):
     """Debts of 2,000 dollars on one ETH each, and so much BTC; BTC has lost its price."""
-    world = lent(version=version)
+    world = lent()
     for amount in bitcoin:
         world.borrower(2_000, ETH=1, **{"BTC": amount} if amount else {})
     world.lose_price(BTC)
@@ -52,14 +52,12 @@ def test_a_position_without_the_token_loses_what_is_due_and_that_is_sold():
     assert world.lenders.cash // USD == 100_000
 
 
-def test_rounds_begin_with_version_6_in_the_middle_of_an_outage():
-    world = fallen(0, version=5)
-    assert refusal(world, world.proposal()) == PricesMoved.code
-    world.version = 6
-    world.tick()
+def test_a_token_that_never_had_a_good_price_has_the_highest_ceiling():
+    world = LoanWorld(opened=False)
+    del world.prices[BTC]
+    while world.market(ETH).state != "good":
+        world.tick()
     assert world.loans.quotes.ceilings == {0: world.loans.terms.assets[0].price(MARK_TICKS_MAX)}
-    world.liquidate()
-    world.count_with_secrets()
 
 
 def test_dust_of_the_token_shields_no_position_and_keeps_no_sale_open():
@@ -116,7 +114,7 @@ def test_a_position_with_much_of_the_token_is_liquidated_alone_once_it_loses_all
 
 
 def test_a_ceiling_follows_a_jump_upwards_and_doubles_each_day():
-    world = lent(version=6)
+    world = lent()
     price = world.loans.terms.assets[0].price
     for reported, ceiling in (400_000, 1_200_000), (900_000, 1_800_000):
         world.prices[BTC] = reported
@@ -128,7 +126,7 @@ def test_a_ceiling_follows_a_jump_upwards_and_doubles_each_day():
 
 
 def test_a_time_without_blocks_is_no_rest_if_there_are_debts():
-    world = lent(version=6)
+    world = lent()
     world.borrower(2_000, ETH=1)
     world.tick(ms=10_000)
     assert (world.market(ETH).reason, world.loans.quotes.now) == ("outage", None)
@@ -141,7 +139,7 @@ def test_no_round_is_held_without_any_good_price():
 
 
 def test_owners_borrow_and_take_out_against_the_other_token_on_the_first_day():
-    world = lent(version=6)
+    world = lent()
     alice = world.borrower(ETH=1, BTC=1)
     world.lose_price(BTC)
     alice.borrow(2_000)

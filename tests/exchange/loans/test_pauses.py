@@ -47,39 +47,34 @@ def test_nobody_is_liquidated_while_nobody_can_shield_money_to_repay(monkeypatch
     assert network.loans in network.exchange.pauses.features
 
 
-@pytest.mark.parametrize(
-    ("paused", "first_version", "version"),
-    [("loans", 8, 8), ("loans", 7, 7), ("notes", 8, 8), ("loans", 7, 8)],
-)
+@pytest.mark.parametrize("paused", ["loans", "notes"])
 @pytest.mark.exhaustive
-def test_lenders_wait_for_rounds_after_a_pause_from_version_8_on(paused, first_version, version):
-    world = lent(10_000, version=first_version)
+def test_lenders_wait_for_rounds_after_a_pause(paused):
+    world = lent(10_000)
     world.borrower(2_000, ETH=1)
     redemption = world.people[0].redeeming(1_000 * USD)
     height, pause = world.exchange.height + 1, Pause("feature", paused)
     world.carry_out(BlockInput(height, world.exchange.time_ms, (), pauses=(pause,)))
     world.set_price(100_000, ETH)
-    world.exchange, world.version = restored(world.exchange), version
+    world.exchange = restored(world.exchange)
     world.exchange.pauses.end_with_epoch(height)
     world.begin_epoch(*range(VALIDATORS))
-    for _ in range(CALM_MS // 1_000 if version == 8 else 0):
+    for _ in range(CALM_MS // 1_000):
         assert world.refusal(redemption) == LendersWait.code
         world.tick()
     world.begin_epoch(*range(VALIDATORS))  # an epoch that ends no pause causes no wait
     world.carry(redemption)
 
 
-@pytest.mark.parametrize(
-    ("version", "paused", "reserved"), [(7, "loans", 50), (8, "loans", 0), (8, "notes", 0)]
-)
-def test_a_bid_can_be_ended_but_not_changed_in_a_pause_from_version_8_on(version, paused, reserved):
-    world = LoanWorld(version=version)
+@pytest.mark.parametrize("paused", ["loans", "notes"])
+def test_a_bid_can_be_ended_but_not_changed_in_a_pause(paused):
+    world = LoanWorld()
     bidder = world.bidder(ETH_TOKEN, 50, 1)
     now = world.exchange.height + 1, world.exchange.time_ms
     world.carry_out(BlockInput(*now, (), pauses=(Pause("feature", paused),)))
     assert world.refusal(Bid(ETH_TOKEN, 0, 20 * USD), bidder) == "E277"
     world.act(bidder, Bid(ETH_TOKEN, 0, 0))
-    assert world.balance(bidder, USD_TOKEN)[1] == reserved * USD
+    assert world.balance(bidder, USD_TOKEN)[1] == 0
 
 
 @pytest.mark.parametrize(
@@ -87,7 +82,7 @@ def test_a_bid_can_be_ended_but_not_changed_in_a_pause_from_version_8_on(version
 )
 @pytest.mark.exhaustive
 def test_releases_are_paused_only_if_one_of_them_fails(monkeypatch, units, paused):
-    network = Network(version=8)
+    network = Network()
     plant(monkeypatch, Loans, "act")
     assert codes(network.act(network.carrier, Bid(ETH_TOKEN, 0, units))) == ["E277"]
     assert set(network.paused) == paused

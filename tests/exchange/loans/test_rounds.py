@@ -131,7 +131,9 @@ def test_no_round_is_held_at_a_price_that_the_guard_has_not_believed():
     world.borrower(2_000, ETH=1)
     world.prices[ETH] = 150_000
     world.tick()
-    assert (world.market(ETH).state, world.loans.quotes.now) == ("halted", None)
+    ceiling = world.loans.terms.assets[1].price(2 * 300_000)
+    assert (world.market(ETH).state, world.loans.quotes.now.prices[1]) == ("halted", ceiling)
+    assert world.weak() == []
 
 
 def test_a_pledge_whose_market_has_ended_is_worth_nothing_and_stops_no_round():

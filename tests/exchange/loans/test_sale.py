@@ -1,12 +1,9 @@
 """The auctions of what rounds have taken, and who gets their money."""
 
-from unittest.mock import patch
-
 import pytest
 
 from outcry.exchange import EntryKind
 from outcry.exchange.types.faults import InsufficientFunds
-from outcry.features.loans.rules import sale
 from outcry.features.loans.types.actions import Bid
 from outcry.features.loans.types.errors import BidRefused
 from outcry.features.loans.types.events import FinderRewarded, PledgesBought
@@ -126,27 +123,6 @@ def test_a_bid_is_for_a_pledge_large_enough_and_paid_for():
     )
     refusals = codes(world.act(world.trader(), *bids))
     assert refusals == [BidRefused.code, BidRefused.code, InsufficientFunds.code]
-
-
-def test_small_bids_keep_no_large_one_out():
-    world = lent()
-    with patch.object(sale, "BIDS_ITEMS_MAX", 2):
-        small, middle = world.bidder(ETH_TOKEN, 10, 0), world.bidder(ETH_TOKEN, 20, 0)
-        assert codes(world.act(world.trader(), Bid(ETH_TOKEN, 0, 10 * USD))) == [BidRefused.code]
-        large = world.bidder(ETH_TOKEN, 30, 5)
-    assert [who.address for who in world.loans.sale.bids[1]] == [middle.address, large.address]
-    assert world.balance(small, USD_TOKEN) == (WALLET, 0)
-
-
-def test_large_bids_that_no_first_auction_fills_keep_no_other_out():
-    world = lent()
-    with patch.object(sale, "BIDS_ITEMS_MAX", 2):
-        world.bidder(ETH_TOKEN, 1_000, 99)
-        near = world.bidder(ETH_TOKEN, 10, 10)
-        assert codes(world.act(world.trader(), Bid(ETH_TOKEN, 990_000, 20 * USD))) != []
-        far = world.bidder(ETH_TOKEN, 10, 20)
-        assert codes(world.act(world.trader(), Bid(ETH_TOKEN, 990_000, 2_000 * USD))) != []
-    assert [who.address for who in world.loans.sale.bids[1]] == [near.address, far.address]
 
 
 def test_rollup_blocks_tell_the_vault_what_lenders_own_in_the_middle_of_a_sale():

@@ -1,4 +1,4 @@
-"""From version 7 on the pool uses its whole tree, and a node has the log on disk."""
+"""The pool uses its whole tree, and a node has the log on disk."""
 
 import ctypes
 import errno
@@ -24,18 +24,17 @@ from tests.exchange.pool_world import filled
 from tests.exchange.world import NETWORK, codes, restored
 
 
-def upgraded():
+def with_payment():
     world = filled()
-    world.version = 7
     world.carry(world.spend())
     return world
 
 
 @pytest.fixture
 def on_disk(tmp_path, monkeypatch):
-    """An `upgraded` world that writes every change to its files at once."""
+    """A world with a payment that writes every change to its files at once."""
     monkeypatch.setattr(file_buffer, "CHANGED_PAGES_MAX", 0)
-    world, new_buffer = upgraded(), partial(file_buffer.FileBuffer, tmp_path)
+    world, new_buffer = with_payment(), partial(file_buffer.FileBuffer, tmp_path)
     attached, records = detach(BytesIO(take(world.exchange)), new_buffer)
     context = world.exchange.context
     origin = context.genesis, NETWORK, context.validators, context.vault
@@ -43,19 +42,15 @@ def on_disk(tmp_path, monkeypatch):
     return world
 
 
-def test_a_tree_that_was_full_has_room_again(monkeypatch):
-    monkeypatch.setattr(feature, "KEPT_LEAVES_MAX", 1)
+def test_the_tree_takes_leaves_up_to_its_size(monkeypatch):
     monkeypatch.setattr(feature, "LONG_LEAVES_MAX", 4)
     world = filled()
-    world.version = 6
-    assert codes(world.carry(world.spend())) == [TreeFull.code]
-    world.version = 7
     assert codes(world.carry(world.spend(), world.spend())) == [TreeFull.code]
     assert world.notes.log.leaves == 4
 
 
 def test_disk_and_memory_give_the_same_state(on_disk):
-    in_memory = upgraded()
+    in_memory = with_payment()
     for world in (on_disk, in_memory):
         for _ in range(4):
             assert codes(world.carry(*(world.spend() for _ in range(10)))) == []
@@ -65,7 +60,7 @@ def test_disk_and_memory_give_the_same_state(on_disk):
 
 
 def test_a_snapshot_has_nullifiers_and_former_roots_outside_its_records():
-    world = upgraded()
+    world = with_payment()
     world.carry(used := world.spend())
     assert world.notes.record().log.entries == world.notes.record().roots == []
     world.exchange = restored(world.exchange, take(world.exchange))
@@ -76,14 +71,14 @@ def test_a_snapshot_has_nullifiers_and_former_roots_outside_its_records():
 @pytest.mark.parametrize("name", ["notes.entries", "notes.ends"])
 @pytest.mark.parametrize("span", [slice(0), slice(-1), slice(None, None, -1)])
 def test_a_snapshot_with_another_attachment_is_refused(name, span):
-    exchange = upgraded().exchange
+    exchange = with_payment().exchange
     attached, records = detach(BytesIO(take(exchange)), bytearray)
     with pytest.raises(SnapshotUnreadable):
         restored(exchange, b"".join(attach(attached | {name: attached[name][span]}, records)))
 
 
 def test_a_snapshot_that_ends_early_is_refused():
-    exchange = upgraded().exchange
+    exchange = with_payment().exchange
     with pytest.raises(SnapshotUnreadable, match="within an attachment"):
         restored(exchange, take(exchange)[:100])
 

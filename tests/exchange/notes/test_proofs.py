@@ -71,9 +71,9 @@ def test_a_block_does_the_same_with_verdicts_and_without():
     checks = world.notes.claims(transactions, time_ms)
     proofs = {check.name: groth16.verify(KEY, check.proof, check.inputs) for check in checks}
     assert list(proofs.values()) == [True, False]
-    alone = restored(world.exchange).apply(BlockInput(height, time_ms, transactions, version=4))
+    alone = restored(world.exchange).apply(BlockInput(height, time_ms, transactions))
     with patch.object(groth16, "verify", side_effect=AssertionError("checked again")):
-        told = BlockInput(height, time_ms, transactions, version=4, proofs=proofs)
+        told = BlockInput(height, time_ms, transactions, proofs=proofs)
         assert world.exchange.apply(told) == alone
 
 
@@ -120,14 +120,13 @@ def test_no_more_is_checked_than_the_next_block_has_room_for(passed_ms):
 
 def test_proofs_that_the_block_refuses_for_nothing_are_not_checked_in_every_block():
     world = filled()
-    bob, alice, checked = world.bob, world.alice, []
-    for _ in range(3):
-        spends = [bob.envelope(*(world.spend() for _ in range(20))) for _ in range(20)]
-        away = bob.envelope(Pay(BASE, 1_000_000, alice.address))
-        back = alice.envelope(Pay(BASE, 1_000_000, bob.address))
-        checked.append(len(world.notes.claims([away, *spends, back], world.exchange.time_ms + 10)))
-        assert set(codes(world.run(away, *spends, back))) == {CarrierBondMissing.code}
+    bob, alice, now = world.bob, world.alice, world.exchange.time_ms
+    spends = [bob.envelope(*(world.spend() for _ in range(20))) for _ in range(20)]
+    away = bob.envelope(Pay(BASE, 1_000_000, alice.address))
+    back = alice.envelope(Pay(BASE, 1_000_000, bob.address))
+    checked = [len(world.notes.claims([away, *spends, back], now + ms)) for ms in (10, 20, 30)]
     assert checked == [400, 2, 2]
+    assert set(codes(world.run(away, *spends, back))) == {CarrierBondMissing.code}
 
 
 @pytest.mark.parametrize(("limit", "foreseen"), [(verifying.MISSES_ITEMS_MAX, 1), (4, 0)])

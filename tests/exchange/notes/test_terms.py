@@ -9,7 +9,7 @@ from outcry.exchange.types import faults
 from outcry.features.notes.types.errors import PoolClosed, TermsRefused
 from outcry.primitives.notes.development import development_keys
 from tests.exchange.pool_world import GAMMA, KEYS, TERMS, PoolWorld, known_key
-from tests.exchange.world import NETWORK, World, codes, make_genesis, restored
+from tests.exchange.world import NETWORK, codes, make_genesis, restored
 
 CEREMONY = b"c" * 32
 MAIN_CHAIN = 1
@@ -17,7 +17,7 @@ EARNEST = replace(TERMS, keys=replace(KEYS, ceremony=CEREMONY))
 
 
 def found(terms, **changes):
-    return Exchange(make_genesis(**{"vault_version": 2, "pool": terms} | changes), NETWORK)
+    return Exchange(make_genesis(**{"pool": terms} | changes), NETWORK)
 
 
 def test_a_network_with_the_first_vault_has_no_pool():
@@ -26,14 +26,6 @@ def test_a_network_with_the_first_vault_has_no_pool():
     assert codes(world.fill()) == [PoolClosed.code]
     with pytest.raises(faults.InvalidGenesis, match="needs the second vault"):
         found(TERMS, vault_version=1)
-
-
-def test_before_version_4_notes_are_malformed_and_then_the_pool_is_open():
-    shield, world = PoolWorld().shield(5), World(vault_version=2, pool=TERMS)
-    world.version = 3
-    assert codes(world.run(world.alice.envelope(shield))) == [faults.MalformedEnvelope.code]
-    world.version = 4
-    assert codes(world.run(world.alice.envelope(shield))) == []
 
 
 def test_a_pool_that_is_not_in_the_genesis_is_closed_until_it_is_opened():

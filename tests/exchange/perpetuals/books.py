@@ -80,7 +80,6 @@ class Books:
     def __init__(self):
         self.holders = defaultdict(Holder)
         self.marks = {}
-        self.version = 0
         self.gains = Counter()  # since the marks of the block before, less what was paid of them
         self.judged = set()  # accounts whose liquidation has begun in this block
         self.paid_in = self.fees = self.insured = self.pots = 0
@@ -129,10 +128,10 @@ class Books:
 
     # ---- events -------------------------------------------------------------------------------
 
-    def enter(self, happened, marks, version):
+    def enter(self, happened, marks):
         """The events of a block whose price update has led to these marks."""
         before = {address: self.profit(holder) for address, holder in self.holders.items()}
-        self.marks, self.judged, self.version = marks, set(), version
+        self.marks, self.judged = marks, set()
         self.gains = Counter({at: self.profit(self.holders[at]) - before[at] for at in before})
         for event in happened:
             name = type(event).__name__
@@ -200,7 +199,7 @@ class Books:
         gain = self.worth(market, event.lots) - spent
         self.gains[event.account] += gain
         is_near = 20 * abs(event.price - self.marks[market]) <= self.marks[market]
-        invariant(17, is_near or self.version < 6, f"{event} is far from {self.marks[market]}")
+        invariant(17, is_near, f"{event} is far from {self.marks[market]}")
         if event.cause == "trade":
             invariant(3, self.value(holder) >= 0, "a trade leaves less than nothing")
             invariant(7, abs(held.size) < abs(old) or self.free(holder) >= 0, "risk without margin")
@@ -239,7 +238,7 @@ class Books:
             14, event.reason != "profit" or equity >= needed, "a winner lost maintenance margin"
         )
         self.gains[event.account] -= event.units
-        if event.reason == "profit" and self.version >= 6:
+        if event.reason == "profit":
             invariant(18, self.gains[event.account] >= 0, "a winner has paid more than the gain")
 
     # ---- after a block ------------------------------------------------------------------------

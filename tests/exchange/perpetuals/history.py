@@ -3,6 +3,7 @@
 seen = play(seed)           # raises `Broken` if an invariant does not hold
 """
 
+from contextlib import nullcontext
 from random import Random
 
 from outcry.exchange import EntryKind
@@ -50,26 +51,26 @@ class BookedWorld(PerpetualWorld):
         except (ArithmeticError, LookupError, StopIteration, ValueError) as error:
             raise Broken(15, f"a block raises {error!r}") from error
         marks = {number: item.mark for number, item in self.perpetuals.clearing.contracts.items()}
-        self.books.enter(result.events, marks, self.version)
+        self.books.enter(result.events, marks)
         self.books.compare(self)
         if result.rollup is not None:
             self.books.compare_leaves(self)
         return result
 
 
-def play(seed, steps=STEPS, upgrade=None, version=6):
-    """One history, with `version` from the step `upgrade` on; how often which events were seen."""
-    history = History(Random(seed))
-    for step in range(steps):
-        if upgrade is not None:
-            history.world.version = version - 1 if step < upgrade else version
+def play(seed):
+    """One history; how often which events were seen."""
+    history = History(Random(seed), fund_shrinks=seed % 5 != 4)
+    for _ in range(STEPS):
         history.step()
     return history.world.books.seen
 
 
 class History:
-    def __init__(self, draw):
-        self.draw = draw
+    """If its `fund_shrinks`, trades reach the highest leverage, and leave debts to traders."""
+
+    def __init__(self, draw, fund_shrinks):
+        self.draw, self.fund_shrinks = draw, fund_shrinks
         insurance = draw.choice((0, 10, 1_000, 50_000)) * USD
         self.world = world = BookedWorld(insurance, funding_ms=draw.choice((1_000, 3_000)))
         self.jumps = draw.choice(JUMPS)
@@ -183,12 +184,11 @@ class History:
         )
         if draw.random() < 0.7:
             price = self.world.market(market).mark
-        for trader, way, lifetime in (
-            (maker, side, Lifetime.GTC),
-            (taker, side.opposite, Lifetime.IOC),
-        ):
-            order = Place(market, way, price, lots, lifetime, SelfTrade.CANCEL_RESTING, "")
-            self.world.act(trader, order)
+        turns = (maker, side, Lifetime.GTC), (taker, side.opposite, Lifetime.IOC)
+        with self.world.large_fund() if self.fund_shrinks else nullcontext():
+            for trader, way, lifetime in turns:
+                order = Place(market, way, price, lots, lifetime, SelfTrade.CANCEL_RESTING, "")
+                self.world.act(trader, order)
 
     def gift(self):
         """The weakest tries to close at a poor price, with a friend on the other side."""

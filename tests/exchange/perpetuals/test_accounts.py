@@ -41,7 +41,7 @@ from tests.exchange.world import DOMAIN, FEES, NETWORK, buy, codes, restored, se
 @pytest.fixture
 def world():
     """Bob quotes 1,000 lots on both sides of the mark."""
-    made = BookedWorld(5_000 * USD)
+    made = BookedWorld(200_000 * USD)
     made.alice, made.bob = made.trader(1_000 * USD), made.trader(100_000 * USD)
     made.must(made.bob, sell(600_000, 1_000, market=BTC), buy(599_000, 1_000, market=BTC))
     return made
@@ -171,7 +171,7 @@ def test_margin_that_does_not_add_up_stops_the_exchange(world, units):
     house.credit(house.of(world.exchange.accounts.known(world.alice.address)), units)
     last = world.blocks[-1]
     with pytest.raises(StateCorrupt):
-        world.exchange.apply(BlockInput(last.height + 1, last.time_ms, (), version=3))
+        world.exchange.apply(BlockInput(last.height + 1, last.time_ms, ()))
 
 
 def test_margin_covers_the_bond_of_a_seal_but_only_beyond_its_maintenance():

@@ -13,7 +13,7 @@ from tests.exchange.world import buy, codes, sell
 @pytest.fixture
 def world():
     """Bob quotes 1,000 lots on both sides of the mark."""
-    made = BookedWorld(5_000 * USD, version=6)
+    made = BookedWorld(5_000 * USD)
     made.alice, made.bob = made.trader(100 * USD), made.trader(100_000 * USD)
     made.must(made.bob, sell(600_000, 1_000, market=BTC), buy(590_000, 1_000, market=BTC))
     return made

@@ -1,12 +1,12 @@
-"""Version 6: no trade is far from the mark, and no order rests that could trade only there."""
+"""No trade is far from the mark, and no order rests that could trade only there."""
 
 import pytest
 
 from outcry.exchange.types import actions as asked
-from outcry.exchange.types.actions import Lifetime, Side
-from outcry.exchange.types.events import Closed, Filled, Offered
+from outcry.exchange.types.actions import Side
+from outcry.exchange.types.events import Filled, Offered
 from outcry.features.perpetuals.types.actions import Isolate
-from tests.exchange.perpetual_world import BTC, ETH, USD, of
+from tests.exchange.perpetual_world import BTC, USD, of
 from tests.exchange.perpetuals.history import BookedWorld
 from tests.exchange.perpetuals.test_orders import buy, reasons, sell
 from tests.exchange.world import codes, place
@@ -14,8 +14,8 @@ from tests.exchange.world import codes, place
 EDGES = [(Side.BUY, 630_000, 1), (Side.SELL, 570_000, -1)]
 
 
-def with_traders(*dollars, version=6):
-    world = BookedWorld(version=version)
+def with_traders(*dollars, insurance=0):
+    world = BookedWorld(insurance)
     return world, *(world.trader(each * USD) for each in dollars)
 
 
@@ -74,14 +74,6 @@ def test_orders_end_when_the_mark_has_left_them_behind(side, mark):
     world.must(maker, *(place(side, at, 1, market=BTC) for at in (edge + way, edge, mark)))
     assert reasons(world.set_price(mark)) == ["band"]
     assert [order.price for order in world.exchange.open_orders(maker.address)] == [edge, mark]
-
-
-def test_an_order_that_rests_beyond_the_band_at_the_upgrade_never_trades():
-    world, alice, bob = with_traders(1_000, 1_000, version=5)
-    world.must(alice, buy(660_000, 1), buy(330_000, 1, market=ETH))
-    world.version = 6
-    assert reasons(world.must(bob, sell(600_000, 1, lifetime=Lifetime.IOC))) == ["band", "unfilled"]
-    assert [(event.market, event.reason) for event in of(world.tick(), Closed)] == [(ETH, "band")]
 
 
 @pytest.mark.parametrize(("ask", "prices"), [(500_000, [525_000]), (590_000, [])])

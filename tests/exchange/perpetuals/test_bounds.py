@@ -16,9 +16,8 @@ from tests.exchange.perpetuals.history import BookedWorld
 from tests.exchange.world import buy, restored
 
 
-@pytest.mark.parametrize("version", [3, 5, 6])
-def test_a_market_ends_while_the_order_of_a_liquidation_rests(version):
-    world = BookedWorld(version=version)
+def test_a_market_ends_while_the_order_of_a_liquidation_rests():
+    world = BookedWorld()
     world.set_price(1_003, ETH)
     alice, bob = world.trader(8_800_000), world.trader(1_000 * USD)
     world.trade(alice, bob, 75_000, 1_003, ETH)
@@ -44,7 +43,7 @@ def test_a_market_ends_while_the_order_of_a_liquidation_rests(version):
 def test_a_loop_that_makes_no_progress_fails(monkeypatch, price, stuck, work):
     world = PerpetualWorld()
     alice, bob, carol = (world.trader(dollars * USD) for dollars in (900, 9_000, 9_000))
-    world.trade(alice, bob, 1_000, 600_000)
+    world.insured_trade(alice, bob, 1_000, 600_000)
     world.must(carol, buy(1, 1, market=BTC))
     if work == "an auction":
         world.tick(ms=10_000)
@@ -67,12 +66,11 @@ def test_the_smallest_steps_close_the_largest_position_within_their_bound():
     assert STEPS_PER_POSITION_MAX // 2 < count < STEPS_PER_POSITION_MAX
 
 
-@pytest.mark.parametrize("version", [5, 6])
-def test_profits_and_debts_beyond_64_bits_are_stored_and_told(version):
-    world = PerpetualWorld(version=version, funding_ms=1_000)
+def test_profits_and_debts_beyond_64_bits_are_stored_and_told():
+    world = PerpetualWorld(funding_ms=1_000)
     world.set_price(1_000)
     alice, bob = world.trader(10**10 * USD), world.trader(10**10 * USD)
-    world.trade(alice, bob, 9 * 10**10, 1_000)
+    world.insured_trade(alice, bob, 9 * 10**10, 1_000)
     results = world.set_price(2**31 - 1)
     funds = world.perpetuals.funds()
     assert funds.shared > 2**64

@@ -31,22 +31,6 @@ def test_all_invariants_hold_after_every_event_of_random_histories_and_nothing_i
     assert sum(map(play, SEEDS), Counter()).keys() >= RARE
 
 
-def upgraded(seed):
-    """A history that goes over to version 6, with whatever is open then."""
-    return play(seed, upgrade=seed % 5 * 8)
-
-
-@pytest.mark.long
-def test_they_hold_across_the_upgrade_to_version_6_and_after_it():
-    assert sum(map(upgraded, SEEDS), Counter()).keys() >= RARE
-
-
-@pytest.mark.long
-def test_they_hold_across_the_upgrade_to_version_8_and_after_it():
-    seen = sum((play(seed, upgrade=seed % 5 * 8, version=8) for seed in SEEDS), Counter())
-    assert seen.keys() >= {"PositionChanged deleveraging", "PositionChanged liquidation"}
-
-
 @pytest.fixture(scope="module")
 def house():
     return PerpetualWorld().perpetuals.clearing
@@ -100,12 +84,12 @@ def test_less_than_a_third_can_say_anything_and_the_index_is_good_and_honest(hon
     each = (power - 1) // 2 // len(lies)  # as much as is less than a third of all
     powers = [*(power for power, _ in honest), *[each] * len(lies)]
     exchange = Exchange(make_genesis(tokens=TOKENS, markets=MARKETS, powers=powers), NETWORK)
-    exchange.apply(BlockInput(1, 0, (), version=3))
+    exchange.apply(BlockInput(1, 0, ()))
     said = enumerate([*(price for _, price in honest), *lies])
     reports = [
         Reported(at, 0, [Price(BTC, ticks, 0, 3)]) for at, ticks in said if ticks is not None
     ]
-    exchange.apply(BlockInput(2, 0, (), version=3, prices=tuple(reports)))
+    exchange.apply(BlockInput(2, 0, (), prices=tuple(reports)))
     reading = exchange.context.the(Oracle).read(BTC)
     assert reading.state == "good"
     assert min(price for _, price in honest) <= reading.index <= max(price for _, price in honest)

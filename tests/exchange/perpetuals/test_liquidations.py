@@ -64,7 +64,7 @@ def test_its_orders_are_cancelled_first_but_for_its_stops():
 
 
 def test_the_book_comes_first_then_backstop_offers_by_age_and_the_rest_stays():
-    world, *_ = long_and_short()
+    world, *_ = long_and_short(insurance=200_000)
     first, picky, second, bidder = (world.trader(1_000 * USD) for _ in range(4))
     world.must(first, Backstop(buy(0, 20, market=BTC)))
     world.must(picky, Backstop(buy(592_509, 500, market=BTC)))
@@ -77,7 +77,7 @@ def test_the_book_comes_first_then_backstop_offers_by_age_and_the_rest_stays():
 
 
 def test_a_backstop_offer_ends_if_its_account_cannot_afford_the_lots():
-    world, *_ = long_and_short()
+    world, *_ = long_and_short(insurance=200_000)
     carol = world.trader(200 * USD)
     world.must(carol, Backstop(buy(0, 200, market=BTC)), RemoveMargin(USD_TOKEN, 0))
     assert [event.reason for event in of(world.set_price(595_000), Disarmed)] == ["margin"]
@@ -107,7 +107,7 @@ def test_the_weakest_come_first_and_no_more_wait_in_the_book_than_an_update_offe
     world = BookedWorld()
     bob, longs = world.trader(90_000 * USD), [world.trader(n * USD) for n in (920, 900, 910, 790)]
     for trader in longs:
-        world.trade(trader, bob, 1_000, 600_000)
+        world.insured_trade(trader, bob, 1_000, 600_000)
     found = [event.account for event in of(world.set_price(594_000), Liquidating)]
     assert list(dict.fromkeys(found)) == [longs[at].address for at in (3, 1, 2)]
 
@@ -127,7 +127,7 @@ def test_small_bankrupts_are_not_all_closed_against_the_oldest_accounts():
 def test_a_liquidation_waits_for_a_good_price_unless_the_account_has_less_than_nothing():
     for price, health, size in ((287_000, "waiting", 1_000), (280_000, "healthy", 0)):
         world, alice, bob = long_and_short(long=1_500)
-        world.trade(alice, bob, 10_000, 300_000, ETH)
+        world.insured_trade(alice, bob, 10_000, 300_000, ETH)
         world.tick(said=[{ETH: price}] * 4, ms=4_000)
         assert (world.margin(alice).health, world.size(alice), world.size(alice, ETH)) == (
             health,
@@ -154,16 +154,16 @@ def test_the_tenth_is_for_all_debts_of_a_day(ms, paid):
     world.set_price(540_000)
     world.tick(ms=ms)
     world.set_price(540_000)
-    world.trade(world.trader(900 * USD), world.trader(9_000 * USD), 1_000, 540_000)
+    world.insured_trade(world.trader(900 * USD), world.trader(9_000 * USD), 1_000, 540_000)
     (event,) = of(world.set_price(486_000), InsurancePaid)
     assert paid <= event.units // USD <= paid + 2
 
 
 def test_what_winners_cannot_pay_is_shared_by_holders_before_idle_margin():
-    world, alice, bob = long_and_short(short=1_500)
+    world, alice, bob = long_and_short(short=40_000)
     idle, carol = world.trader(5_000 * USD), world.trader(90_000 * USD)
-    world.trade(bob, carol, 10_000, 300_000, ETH)
-    world.prices[ETH] = 270_000  # there bob loses most of what is won from alice
+    world.insured_trade(bob, carol, 300_000, 300_000, ETH)
+    world.set_price(292_250, ETH)  # bob needs most of what he will win as maintenance margin
     results = world.set_price(570_000)
     shared = {(event.account, event.reason) for event in of(results, LossShared)}
     assert shared == {
@@ -216,7 +216,7 @@ def test_no_price_makes_a_number_that_cannot_be_told_or_kept(price):
     world = PerpetualWorld()
     world.set_price(1_000)
     whales = [world.trader(10**10 * USD) for _ in range(2)]
-    world.trade(*whales, 9 * 10**10, 1_000)
+    world.insured_trade(*whales, 9 * 10**10, 1_000)
     results = world.set_price(price)
     assert [event.size for event in of(results, PositionChanged)] == [0, 0]
     assert sum(world.margin(one).value for one in whales) == world.perpetuals.funds().held
@@ -227,7 +227,7 @@ def test_a_price_update_looks_only_at_accounts_near_their_limit():
     world = PerpetualWorld()
     bob, longs = world.trader(90_000 * USD), [world.trader(n * USD) for n in (900, *[9_000] * 5)]
     for trader in longs:
-        world.trade(trader, bob, 1_000, 600_000)
+        world.insured_trade(trader, bob, 1_000, 600_000)
     world.tick()
     stamps = {margin: margin.stamp for margin in world.perpetuals.clearing.margins.values()}
     world.prices[BTC] = 597_000
@@ -237,7 +237,7 @@ def test_a_price_update_looks_only_at_accounts_near_their_limit():
 
 
 def test_a_liquidation_spares_the_stop_loss_of_a_bracket_whose_entry_is_partly_filled():
-    world = BookedWorld()
+    world = BookedWorld(200_000 * USD)
     alice, bob = world.trader(900 * USD), world.trader(100_000 * USD)
     world.must(bob, sell(600_000, 1_000, market=BTC))
     exit_ = stop(actions.Side.SELL, actions.Trigger.FALLS, 594_000, 1_001)

@@ -11,13 +11,13 @@ from outcry.exchange.types.genesis import Market
 from outcry.features.perpetuals.types.actions import AddMargin, Backstop, RemoveMargin
 from outcry.features.perpetuals.types.events import Liquidating, MarginMoved, PositionChanged
 from outcry.primitives.prices import Price
-from outcry.primitives.protocol_versions import ADAPTIVE_VERSION
 from tests.exchange.perpetual_world import (
     BTC,
     BTC_LOT,
     BTC_TOKEN,
     ETH,
     INSURANCE,
+    LARGE_FUND,
     USD,
     USD_TOKEN,
     PerpetualWorld,
@@ -34,7 +34,7 @@ def long_and_short(long=900, short=9_000, insurance=0):
     """1 BTC at 60,000, with so many dollars of margin."""
     world = BookedWorld(insurance * USD)
     alice, bob = world.trader(long * USD), world.trader(short * USD)
-    world.trade(alice, bob, 1_000, 600_000)
+    world.insured_trade(alice, bob, 1_000, 600_000)
     return world, alice, bob
 
 
@@ -54,7 +54,7 @@ def test_02_nobody_is_liquidated_with_the_first_block_after_an_outage():
 
 
 def test_02_a_time_without_blocks_is_no_rest_if_there_are_positions():
-    world = PerpetualWorld(version=ADAPTIVE_VERSION)
+    world = PerpetualWorld()
     world.trade(world.trader(1_000 * USD), world.trader(1_000 * USD), 10, 600_000)
     assert world.exchange.due_ms() == NOW
     world.tick(ms=10_000)
@@ -76,13 +76,13 @@ def test_04_open_profit_cannot_leave():
 
 
 def test_05_open_profit_opens_nothing():
-    world, alice, _ = long_and_short()
+    world, alice, _ = long_and_short(insurance=200_000)
     world.set_price(650_000)
     assert codes(world.act(alice, buy(650_000, 100, market=BTC))) == ["E213"]
 
 
 def test_05_a_crowded_market_needs_more_margin_from_everybody():
-    world = PerpetualWorld()
+    world = PerpetualWorld(LARGE_FUND)
     whales = [world.trader(40_000_000 * USD) for _ in range(2)]
     world.trade(*whales, 500_000, 600_000)  # 30 million: half of the way to the whole value
     small = world.trader(1_000 * USD)
@@ -91,7 +91,7 @@ def test_05_a_crowded_market_needs_more_margin_from_everybody():
 
 
 def test_06_a_tenth_of_all_positions_stays_when_margin_leaves():
-    world, _, bob = long_and_short()
+    world, _, bob = long_and_short(insurance=200_000)
     world.must(bob, ALL_OUT)
     assert world.margin(bob).equity == 6_000 * USD
 
@@ -162,7 +162,7 @@ def test_14_collateral_is_worth_its_mark_whatever_the_spot_book_says():
 
 def test_15_deleveraging_keeps_the_average_price_of_what_is_left():
     world, _, bob = long_and_short()
-    world.trade(world.trader(9_000 * USD), bob, 500, 600_000)
+    world.insured_trade(world.trader(9_000 * USD), bob, 500, 600_000)
     world.set_price(588_000)
     (held,) = world.margin(bob).positions
     assert (held.size, Fraction(held.cost, held.size * 100)) == (-500, 600_000)
@@ -198,7 +198,7 @@ def test_19_deleveraging_takes_the_same_part_of_all_in_the_first_class_and_no_mo
     alice, rich = world.trader(900 * USD), world.trader(500_000 * USD)
     calm, first, second = (world.trader(units * USD) for units in (100_000, 900, 2_500))
     for buyer, seller, lots in ((alice, calm, 1_000), (rich, first, 1_000), (rich, second, 1_500)):
-        world.trade(buyer, seller, lots, 600_000)
+        world.insured_trade(buyer, seller, lots, 600_000)
     world.set_price(588_000)
     assert [world.size(one) for one in (calm, first, second)] == [-1_000, -600, -900]
 

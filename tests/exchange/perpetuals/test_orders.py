@@ -43,7 +43,7 @@ def reasons(result, kind=Closed):
 @pytest.fixture
 def world():
     """Alice is long 100 lots with 1,000 USD; Bob is short, and has plenty."""
-    made = BookedWorld()
+    made = BookedWorld(200_000 * USD)
     made.alice, made.bob = made.trader(1_000 * USD), made.trader(100_000 * USD)
     made.trade(made.alice, made.bob, 100, 600_000)
     return made
@@ -69,7 +69,7 @@ def test_what_an_order_would_lose_at_once_needs_margin_too(world):
 def test_a_far_limit_is_judged_at_the_price_that_it_gets_and_does_not_rest_without_margin(world):
     carol = world.trader(100 * USD)
     world.must(world.bob, sell(600_000, 10))
-    assert reasons(world.must(carol, buy(660_000, 100))) == ["filled", "margin"]
+    assert reasons(world.must(carol, buy(630_000, 100))) == ["filled", "margin"]
     assert world.size(carol) == 10
 
 
@@ -78,7 +78,8 @@ def test_a_far_limit_is_judged_at_the_price_that_it_gets_and_does_not_rest_witho
     [
         (reduce(BUY), "E216"),
         (reduce(SELL, market=ETH), "E216"),
-        (buy(2**31, 1), "E207"),
+        (sell(2**31, 1), "E207"),
+        (buy(630_001, 1), "E253"),
         (buy(1, 2**40), "E248"),
         (SetLeverage(XOM_PERP, 11), "E218"),
         (SetLeverage(BTC, 2), "E213"),
@@ -278,7 +279,7 @@ def test_a_fill_or_kill_order_meets_a_limited_number_of_others(world):
 
 def test_fees_count_for_tiers_and_referrals_and_no_tier_lowers_them():
     rules = FeeRules(USD_TOKEN, [FeeTier(1, 500_000, 500_000, 100_000)], 100_000, 50_000)
-    world = PerpetualWorld(fees=rules)
+    world = PerpetualWorld(200_000 * USD, fees=rules)
     alice, bob = world.trader(1_000 * USD), world.trader(1_000 * USD)
     world.must(alice, asked.Refer(bob.address))
     results = [world.trade(alice, bob, 100, 600_000) for _ in range(2)]

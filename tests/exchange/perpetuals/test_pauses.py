@@ -2,7 +2,7 @@
 
 import pytest
 
-from outcry.exchange import EntryKind
+from outcry.exchange import BlockInput, EntryKind, EpochInput
 from outcry.exchange.types.actions import CancelAll, CloseAccount, Withdraw
 from outcry.exchange.types.events import Closed, Filled, Withdrawn
 from outcry.features.perpetuals.rules.feature import Perpetuals
@@ -19,8 +19,6 @@ MARK = 600_000
 
 class Network(PerpetualWorld, Recovering):
     """`long` has 0.1 BTC on 600 dollars and an open order; `short` is on the other side."""
-
-    version = 5
 
     def __init__(self):
         super().__init__()
@@ -75,7 +73,10 @@ def test_after_its_pause_a_market_reopens_as_after_a_halt_and_liquidates(monkeyp
     with monkeypatch.context() as patch:
         fail(patch)
         network.tick()
-    network.version = 6
+    exchange = network.exchange
+    exchange.pauses.end_with_epoch(exchange.height)
+    epoch = EpochInput(2, [], [], [], [bytes([n]) * 20 for n in range(4)], [1] * 4, bytes(32))
+    network.carry_out(BlockInput(exchange.height + 1, exchange.time_ms, (), epoch=epoch))
     results = network.set_price(MARK * 90 // 100)
     assert len(results) > 1
     assert {event.account for event in of(results, Liquidating)} == {network.long.address}
@@ -92,11 +93,10 @@ def test_nobody_is_liquidated_while_nobody_can_add_margin(monkeypatch):
 
 @pytest.mark.long
 def test_margin_is_not_traded_away_in_another_market_while_the_index_falls(monkeypatch):
-    monkeypatch.setattr(Network, "version", 6)  # earlier ones allow this in any halt
     network = Network()
     owner, friend, other = (network.trader(units * USD) for units in (12_000, 40_000, 100_000))
     network.trade(owner, other, 1_000, MARK)
-    network.trade(owner, friend, 60_000, 300_000, ETH)
+    network.insured_trade(owner, friend, 60_000, 300_000, ETH)
     fail_in_btc(monkeypatch)
     network.tick()
     network.prices[BTC] = 500_000

@@ -50,25 +50,20 @@ def seconds_until(world, state, said=None):
     return None
 
 
-def test_a_running_network_gets_the_markets_with_version_3_behind_all_others():
+def test_the_perpetual_markets_come_behind_those_of_the_genesis():
     world = World(tokens=TOKENS, markets=MARKETS)
-    world.version = 2
-    world.run()
-    assert world.exchange.perpetuals is None
-    assert codes(world.run(world.alice.envelope(AddMargin(USD_TOKEN, 5)))) == ["E101"]
-    world.version = 3
     assert codes(world.run(world.alice.envelope(AddMargin(USD_TOKEN, 5)))) == []
     symbols = [market.symbol for market in restored(world.exchange).markets]
     assert symbols == ["XOM-USD", "BTC-PERP", "ETH-PERP", "XOM-PERP"]
 
 
-def test_reports_change_nothing_before_version_3_and_the_root_from_then_on():
-    def root(version, *prices):
+def test_reports_change_the_root():
+    def root(*prices):
         world = World(funded=False, tokens=TOKENS, markets=MARKETS)
-        return world.exchange.apply(BlockInput(1, 0, (), version=version, prices=prices)).root
+        return world.exchange.apply(BlockInput(1, 0, (), prices=prices)).root
 
     report = Reported(0, 0, [Price(BTC, 1, 0, 1)])
-    assert (root(2) == root(2, report), root(3) == root(3, report)) == (True, False)
+    assert root() != root(report)
 
 
 def test_only_a_development_chain_has_xom_futures_or_other_minutes():
@@ -234,7 +229,7 @@ def test_a_place_that_changes_hands_loses_its_reports(world):
 
 def test_a_loss_that_the_index_of_a_halt_shows_is_not_left_to_the_insurance():
     """Alice would close her other position cheaply against a friend, or buy dearly."""
-    world = BookedWorld(100_000 * USD)
+    world = BookedWorld(1_000_000 * USD)
     alice, friend, bob = (world.trader(dollars * USD) for dollars in (10_000, 20_000, 100_000))
     world.trade(alice, bob, 1_000, 600_000)
     world.trade(alice, friend, 55_000, 300_000, ETH)
@@ -250,7 +245,7 @@ def test_a_loss_that_the_index_of_a_halt_shows_is_not_left_to_the_insurance():
 
 
 def test_orders_that_end_in_an_auction_have_its_price_sought_only_a_few_times(monkeypatch):
-    """Each would have all others counted again. What still crosses trades nearest the mark."""
+    """Each would have all others counted again. A limit beyond the band counts as its edge."""
     world, sought = BookedWorld(), []
     alice, bob, carol = (world.trader(10_000 * USD) for _ in range(3))
     world.trade(bob, alice, 100, 600_000)
@@ -261,14 +256,14 @@ def test_orders_that_end_in_an_auction_have_its_price_sought_only_a_few_times(mo
     monkeypatch.setattr(reopening, "clear", lambda *sides: sought.append(1) or clear(*sides))
     results = world.set_price(600_000)
     assert len(sought) <= reopening.ROUNDS_MAX + 2  # the other markets reopen, too
-    assert [(event.price, event.size) for event in of(results, Filled)] == [(600_000, 10)]
+    assert [(event.price, event.size) for event in of(results, Filled)] == [(630_000, 10)]
 
 
 def test_an_order_that_may_not_close_at_its_price_makes_no_premium():
     world = BookedWorld()
     alice, bob = world.trader(900 * USD), world.trader(20_000 * USD)
-    world.trade(alice, bob, 900, 600_000)
+    world.insured_trade(alice, bob, 900, 600_000)
     house = world.perpetuals.clearing
-    for order in (reduce(Side.SELL, 1), sell(2, 900, market=BTC)):
+    for order in (reduce(Side.SELL, 570_000), sell(570_001, 900, market=BTC)):
         world.must(alice, order)
         assert premium(house, house.contracts[BTC]) == 0

@@ -2,7 +2,6 @@
 
 from outcry.consensus.timing import REST_MS_MAX
 from outcry.exchange.due import NOW
-from outcry.primitives.protocol_versions import ADAPTIVE_VERSION
 from tests.exchange.perpetual_world import BTC, USD, PerpetualWorld
 from tests.exchange.world import buy, codes
 
@@ -12,7 +11,7 @@ def may_rest(world):
 
 
 def test_the_first_order_after_a_rest_meets_an_open_market_with_the_new_price():
-    world = PerpetualWorld(version=ADAPTIVE_VERSION)
+    world = PerpetualWorld()
     alice = world.trader(1_000 * USD)
     assert may_rest(world)
     world.prices[BTC] = 606_000
@@ -21,14 +20,8 @@ def test_the_first_order_after_a_rest_meets_an_open_market_with_the_new_price():
     assert world.exchange.due_ms() == NOW
 
 
-def test_an_earlier_version_takes_a_rest_for_an_outage():
-    world = PerpetualWorld(version=ADAPTIVE_VERSION - 1)
-    world.tick(ms=REST_MS_MAX)
-    assert (world.exchange.due_ms(), world.market().reason) == (None, "outage")
-
-
 def test_a_market_needs_blocks_until_it_has_halted_and_while_it_reopens():
-    world = PerpetualWorld(version=ADAPTIVE_VERSION)
+    world = PerpetualWorld()
     for said, state, rests in [([], "stale", False), ([], "halted", True), (None, "halted", False)]:
         world.tick(said=said, ms=REST_MS_MAX)
         assert (world.market().state, may_rest(world)) == (state, rests)

@@ -1,4 +1,4 @@
-"""Version 8: initial margin and a cap on open interest follow the insurance fund."""
+"""Initial margin and a cap on open interest follow the insurance fund."""
 
 from random import Random
 
@@ -37,9 +37,9 @@ THRESHOLD, CAP = 166, 4_166  # with an empty fund: 10,000 and 250,000 USD in lot
 LOT_DOLLARS = {BTC: 60, ETH: 3}
 
 
-def with_open_interest(lots, *dollars, version=8):
+def with_open_interest(lots, *dollars):
     """Return a world, a long and a short account with ample margin, and further traders."""
-    world, long, short, *others = with_traders(200_000, 200_000, *dollars, version=version)
+    world, long, short, *others = with_traders(200_000, 200_000, *dollars)
     world.trade(long, short, lots, MARK)
     return world, long, short, *others
 
@@ -48,14 +48,13 @@ def debts(results):
     return sum(event.units for event in of(results, DebtCancelled))
 
 
-@pytest.mark.parametrize(("version", "dollars", "gain"), [(7, 790, 1_942), (8, 6_090, -120)])
-def test_a_hedged_pair_with_the_least_margin_no_longer_gains_from_a_gap(version, dollars, gain):
-    world, _, _, loser, winner = with_open_interest(1_000, dollars - 1, 9_000, version=version)
+def test_a_hedged_pair_with_the_least_margin_does_not_gain_from_a_gap():
+    world, _, _, loser, winner = with_open_interest(1_000, 6_089, 9_000)
     assert codes(world.act(loser, buy(MARK, 1_000))) == ["E213"]
     world.must(loser, AddMargin(USD_TOKEN, USD))
     world.trade(loser, winner, 1_000, MARK)
     world.set_price(552_000)
-    assert world.margin(loser).value + world.margin(winner).value == (dollars + 9_000 + gain) * USD
+    assert world.margin(loser).value + world.margin(winner).value == (6_090 + 9_000 - 120) * USD
 
 
 def test_an_empty_fund_allows_the_highest_leverage_up_to_the_threshold_of_all_accounts():
@@ -66,7 +65,7 @@ def test_an_empty_fund_allows_the_highest_leverage_up_to_the_threshold_of_all_ac
 
 
 def test_a_payment_into_the_fund_raises_both_limits_also_after_a_restart():
-    world, trader = with_traders(790, version=8)
+    world, trader = with_traders(790)
     world.deposit(INSURANCE, USD_TOKEN, 60_000 * USD)
     assert restored(world.exchange).perpetuals.market(BTC).limits == (1_000, 10_000)
     world.must(trader, buy(MARK, 1_000))
@@ -144,27 +143,29 @@ def test_orders_that_only_rest_use_up_neither_limit():
 
 
 @pytest.fixture
-def upgraded():
-    """A world far above its cap, a long account at the highest leverage, and a newcomer."""
-    world, _, short, trader, newcomer = with_open_interest(2 * CAP, 800, 9_000, version=7)
-    world.trade(trader, short, 1_000, MARK)
-    world.must(trader, buy(MARK - 10, 1))
-    before = world.margin(trader).positions, world.margin(short).withdrawable
-    world.version = 8
+def above_the_cap():
+    """A world whose fund is gone, a long account at the highest leverage, and a newcomer."""
+    world, long, short, trader, newcomer = with_traders(200_000, 200_000, 800, 9_000)
+    with world.large_fund():
+        world.trade(long, short, 2 * CAP, MARK)
+        world.trade(trader, short, 1_000, MARK)
+        world.must(trader, buy(MARK - 10, 1))
+        before = world.margin(trader).positions, world.margin(short).withdrawable
     assert not of([world.tick(), world.tick()], Closed)
+    assert world.market().limits == (THRESHOLD, CAP)
     assert (world.margin(trader).positions, world.margin(short).withdrawable) == before
     return world, trader, newcomer
 
 
-def test_above_the_cap_a_position_can_be_closed_against_a_newcomer(upgraded):
-    world, trader, newcomer = upgraded
+def test_above_the_cap_a_position_can_be_closed_against_a_newcomer(above_the_cap):
+    world, trader, newcomer = above_the_cap
     world.trade(newcomer, trader, 400, MARK)
     world.trade(newcomer, trader, 600, MARK, taker=trader)
     assert (world.size(trader), world.size(newcomer)) == (0, 1_000)
 
 
-def test_above_the_cap_liquidations_and_deleveraging_work(upgraded):
-    world, trader, newcomer = upgraded
+def test_above_the_cap_liquidations_and_deleveraging_work(above_the_cap):
+    world, trader, newcomer = above_the_cap
     world.must(newcomer, Backstop(buy(0, 300)))
     causes = {event.cause for event in of(world.set_price(552_000), PositionChanged)}
     assert causes >= {"liquidation", "deleveraging"}
@@ -172,7 +173,7 @@ def test_above_the_cap_liquidations_and_deleveraging_work(upgraded):
 
 
 def test_a_fund_that_shrinks_lowers_the_limits_and_liquidates_nobody():
-    world = PerpetualWorld(60_000 * USD, version=8)
+    world = PerpetualWorld(60_000 * USD)
     loser, bystander, short = (world.trader(each * USD) for each in (790, 790, 50_000))
     world.trade(loser, short, 1_000, MARK)
     world.trade(bystander, short, 20_000, FIRST[ETH], ETH)
@@ -185,10 +186,10 @@ def test_a_fund_that_shrinks_lowers_the_limits_and_liquidates_nobody():
 class Attack:
     """One owner's accounts, which try to hold as much as they can with the least margin."""
 
-    def __init__(self, seed, version):
+    def __init__(self, seed):
         self.draw = draw = Random(seed)
         fund = draw.choice((0, 20_000, 100_000))
-        self.world = world = PerpetualWorld(fund * USD, version=version)
+        self.world = world = PerpetualWorld(fund * USD)
         self.side = draw.choice(list(Side))
         self.threshold = max(fund, 10_000)
         self.hedge = world.trader(10**7 * USD)
@@ -245,7 +246,7 @@ SEEDS = range(sized(12, 200))
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", SEEDS)
 def test_a_gap_leaves_no_more_debt_than_its_part_of_the_threshold(seed):
-    attack = Attack(seed, 8)
+    attack = Attack(seed)
     markets = attack.draw.choice(([BTC], [ETH], [BTC, ETH]))
     permille, is_funded = attack.draw.choice((80, 100)), attack.world.insured >= 1_000 * USD
     bound = len(markets) * 10 * attack.budget * permille // 1_000
@@ -258,17 +259,10 @@ def test_a_gap_leaves_no_more_debt_than_its_part_of_the_threshold(seed):
 @pytest.mark.long
 @pytest.mark.parametrize("seed", SEEDS)
 def test_after_a_slow_move_a_gap_leaves_no_more_debt_than_its_part_of_the_cap(seed):
-    attack = Attack(seed, 8)
+    attack = Attack(seed)
     cap = max(100 * attack.budget, 250_000 * USD)
     assert attack.world.market().open_lots * LOT_DOLLARS[BTC] * USD <= cap
     for _ in range(20):
         attack.move([BTC, ETH], 4)
     bound = cap * attack.world.market().mark // MARK // 10
     assert debts(attack.move([BTC], 100)) <= bound
-
-
-@pytest.mark.long
-def test_the_same_attack_breaks_the_bound_under_version_7():
-    attack = Attack(0, 7)
-    bound = 2 * attack.budget
-    assert debts(attack.move([BTC, ETH], 100)) > bound

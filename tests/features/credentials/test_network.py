@@ -20,7 +20,7 @@ from outcry.features.credentials.lib import scheme
 from outcry.features.credentials.lib.holder import HeldCredential
 from outcry.features.credentials.lib.issuer import IssuerKeys
 from outcry.features.credentials.types.actions import AdmitIssuer
-from outcry.features.credentials.types.errors import NoCredentials, ShowingRefused
+from outcry.features.credentials.types.errors import ShowingRefused
 from outcry.primitives import keystore
 from outcry.testing import local_node
 from tests.cli.conftest import outcry  # noqa: F401
@@ -146,12 +146,3 @@ def test_holder_and_operator_learn_why_a_showing_fails_or_waits(scene, monkeypat
     assert "anoncreds>=" in scene.node.log.read_text()
     config = SimpleNamespace(node=SimpleNamespace(role="validator"))
     assert "anoncreds>=" in str(*check_credentials(config, scene.node.genesis))
-
-
-@pytest.mark.long
-@pytest.mark.outcry(version=6)
-def test_an_older_network_says_that_it_has_no_credentials(outcry_node):
-    with Trader.connect(outcry_node.url, outcry_node.wallet()) as trader:
-        with pytest.raises(NoCredentials):
-            trader.credentials.show(credential())
-        assert trader.credentials.restrictions().markets == {}

@@ -24,9 +24,9 @@ ROOM = SetRoom("adults", "", 0, 0, [])
 
 
 @pytest.fixture
-def world(request):
+def world():
     """With the restricted `market`, for which alice has a claim."""
-    world = IssuerWorld(getattr(request, "param", 7))
+    world = IssuerWorld()
     first = world.exchange.markets[0]
     opening = OpenMarket("XOM-USD2", BASE, QUOTE, 1_000, 1, first.maker_ppm, first.taker_ppm)
     assert codes(world.ask(world.alice, OpenRestrictedMarket(opening, ADULT))) == []
@@ -95,7 +95,6 @@ def test_an_owner_can_leave_after_the_end_of_the_claim(world):
     assert codes(world.ask(world.alice, *ways_out)) == []
 
 
-@pytest.mark.parametrize("world", [8], indirect=True)
 def test_without_the_claim_a_position_can_shrink_but_not_grow(world):
     world.run(report=[world.chain.add(world.alice.address, it, 10**9) for it in (BASE, QUOTE)])
     limits = 10**8, 10**8, 1_000, 1_000

@@ -36,8 +36,8 @@ def credential():
 class IssuerWorld(Network):
     """Four validators of equal power, who have admitted issuer 1."""
 
-    def __init__(self, version=7):
-        super().__init__(version)
+    def __init__(self):
+        super().__init__()
         assert codes(self.vote(AdmitIssuer(ISSUER))) == []
 
     @property

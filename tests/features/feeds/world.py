@@ -3,7 +3,6 @@
 from msgspec.structs import replace
 
 from outcry.exchange import BlockInput
-from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.block import Reported
 from outcry.exchange.types.genesis import Token
 from outcry.features.feeds.rules import Feeds
@@ -22,8 +21,6 @@ MATCH = replace(RAIN, title="A match", kind="sports", choices=("home", "draw", "
 
 
 class FeedWorld(StakingWorld):
-    version = NEWEST
-
     def __init__(self, **changes):
         super().__init__(**changes)
         first = len(self.chain.entries)

@@ -1,7 +1,5 @@
 """What changed parameters do to orders, positions, withdrawals and snapshots."""
 
-from dataclasses import replace
-
 import pytest
 
 from outcry.exchange.snapshots import take
@@ -32,6 +30,7 @@ def values(exchange):
 @pytest.mark.parametrize("end", [0, 1])
 def test_all_parameters_can_be_at_a_bound_together_and_a_snapshot_keeps_them(end):
     world = Governed(rules=RULES)
+    world.begin()  # the first epoch names its length
     first = values(world.exchange)
     assert all(value is None or low <= value <= high for value, (low, high) in first.values())
     wanted = [(parameter_label(*key), bounds[end]) for key, (_, bounds) in first.items()]
@@ -94,10 +93,8 @@ def test_allowances_refill_at_the_new_rate():
 class Leveraged(PerpetualWorld):
     """A market whose parameters are set directly, so that snapshots would not have them."""
 
-    version = Governed.version
-
     def carry_out(self, block):
-        return self.exchange.apply(replace(block, version=self.version))
+        return self.exchange.apply(block)
 
     def set(self, name, value):
         declared = {(one.name, one.subject): one for one in self.perpetuals.parameters()}

@@ -7,7 +7,7 @@ import pytest
 from outcry.exchange.types.network import EPOCH_MS_MAX
 from outcry.features.governance.types.actions import AcceptProposal
 from outcry.features.staking.rules.convictions import Convictions
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.primitives.validator_set import ValidatorSet, seed_under
 from tests.exchange.staking import elected_world
 from tests.exchange.staking.elected_world import EPOCH_MS, ElectedWorld
@@ -15,13 +15,12 @@ from tests.exchange.world import restored
 from tests.features.governance.world import proposal
 
 
-def test_only_a_set_of_version_9_names_a_length_and_it_keeps_it_if_it_stays():
-    def length_ms(version, changed_ms):
-        found = ValidatorSet(2, [], seed_under(version, b"\xff" * 32, changed_ms))
+def test_a_set_names_a_length_and_keeps_it_if_it_stays():
+    def length_ms(changed_ms):
+        found = ValidatorSet(2, [], seed_under(PROTOCOL_VERSION, b"\xff" * 32, changed_ms))
         return found.succeeded(3).epoch_ms(EPOCH_MS)
 
-    assert length_ms(BALLOTS_VERSION, EPOCH_MS_MAX) == EPOCH_MS_MAX
-    assert length_ms(BALLOTS_VERSION, 0) == length_ms(BALLOTS_VERSION - 1, 0) == EPOCH_MS
+    assert (length_ms(EPOCH_MS_MAX), length_ms(0)) == (EPOCH_MS_MAX, EPOCH_MS)
 
 
 @pytest.fixture

@@ -5,6 +5,7 @@ import pytest
 from outcry.exchange.money import conservation, daily_limits
 from outcry.exchange.money.outflow import OutflowLimits
 from outcry.exchange.types.actions import Withdraw
+from outcry.exchange.types.genesis import seats_max
 from outcry.exchange.types.resolutions import NoVote, Suspend
 from outcry.features.governance import rules
 from outcry.features.governance.types.actions import (
@@ -40,7 +41,8 @@ def test_a_proposal_applies_with_the_first_epoch_after_four_fifths_and_the_notic
 
 def test_a_proposal_needs_an_operator_and_known_parameters_within_their_bounds(world):
     assert codes(world.ask(world.outsiders[0], proposal(SEATS))) == [NoVote.code]
-    wrong = map(proposal, ({"seats": 3}, {"seats": 33}, {"sofas": 9}, {"taker_fee": 500}))
+    too_many = seats_max(world.exchange.genesis) + 1
+    wrong = map(proposal, ({"seats": 3}, {"seats": too_many}, {"sofas": 9}, {"taker_fee": 500}))
     twice = ProposeChanges("Twice", 2 * proposal(SEATS).changes)
     assert codes(world.ask(world.operators[0], *wrong, twice)) == [InvalidChange.code] * 5
     assert world.states() == {}

@@ -1,6 +1,5 @@
 """A network whose four operators vote on proposals."""
 
-from outcry.exchange.protocol import NEWEST
 from outcry.features.governance.rules import NOTICE_DAYS, Governance
 from outcry.features.governance.types.actions import AcceptProposal, ParameterChange, ProposeChanges
 from tests.exchange.staking.staking_world import StakingWorld
@@ -16,8 +15,6 @@ def proposal(values):
 
 
 class Governed(StakingWorld):
-    version = NEWEST
-
     def __init__(self, **changes):
         super().__init__(day_ms=DAY_MS, **changes)
 

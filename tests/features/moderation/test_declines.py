@@ -19,7 +19,6 @@ CONTENT = b"note"
 
 
 class Holding(LeaseWorld):
-    version = 7
     reports = ()
 
     def carry_out(self, block):
@@ -109,11 +108,9 @@ def test_the_end_of_a_lease_excuses_a_miss_and_a_late_decline_does_not(world, th
     assert shown.asked & ~shown.answered == is_blamed << idle
 
 
-@pytest.mark.parametrize("version", [6, 7])
-def test_from_version_7_on_a_large_file_is_asked_for_among_many_small_ones(monkeypatch, version):
-    monkeypatch.setattr(Holding, "version", version)
+def test_a_large_file_is_asked_for_among_many_small_ones():
     world = Holding()
     world.hold(300)
     world.hold(1, size=2**20)
     draws = [drawn(world.leases, bytes([seed]) * 32).questions for seed in range(4)]
-    assert {one.size for found in draws for one in found} == ({4, 2**20} if version == 7 else {4})
+    assert {one.size for found in draws for one in found} == {4, 2**20}

@@ -119,8 +119,7 @@ def test_lists_are_filtered_and_paged(outcry_node, get):
 
 
 @pytest.mark.long
-@pytest.mark.outcry(version=8)
-def test_a_network_before_protocol_9_has_neither_feeds_nor_markets(outcry_node, get):
+def test_a_new_network_has_neither_feeds_nor_markets(outcry_node, get):
     own = f"accounts/{outcry_node.wallet(USD=1).address}"
     for path in ("feeds", "outcomes", f"{own}/outcomes", f"{own}/outcome-history"):
         assert not any(get(path).values())
@@ -128,7 +127,6 @@ def test_a_network_before_protocol_9_has_neither_feeds_nor_markets(outcry_node, 
         assert get(path, 404)["error"]["code"] == "E314"
     for path in ("outcomes/1", "outcomes/1/book", "outcomes/1/trades"):
         assert get(path, 404)["error"]["code"] == "E379"
-    assert "protocol 9" in get("outcome-terms", 409)["error"]["message"]
 
 
 @pytest.mark.long

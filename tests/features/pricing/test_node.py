@@ -12,7 +12,7 @@ from outcry.client.synchronous import Trader
 from outcry.exchange.types.service_prices import GB, MONTH_MS
 from outcry.features.marketplace.types.actions import SetListing, Variant
 from outcry.features.pricing.service import downloads
-from outcry.features.pricing.types.errors import NoDownloadCredit, NoPaidServices
+from outcry.features.pricing.types.errors import NoDownloadCredit
 from outcry.node.api.sending import ResponseSlots
 from outcry.node.faults import TooManyRequests
 from tests.cli.conftest import outcry  # noqa: F401
@@ -108,15 +108,3 @@ def test_credit_pays_once_for_each_download_beyond_the_free_rate(command, trader
     with pytest.raises(RefusedByNode) as refused:
         trader.pricing.get_file(cid, "copy")
     assert refused.value.code == NoDownloadCredit.code
-
-
-@pytest.mark.outcry(version=6)
-def test_an_older_network_says_that_it_sells_nothing(command):
-    for line in (
-        "fees services",
-        "fees buy-downloads 1 --yes",
-        "shop featured",
-        "file put plan --lease 1d --pay",
-    ):
-        assert NoPaidServices.code in command(line, code=1)
-    assert command("fees shares --json")["validator_sources"] == []

@@ -14,7 +14,7 @@ from outcry.features.pricing.rules.reference_prices import ReferencePrices
 from outcry.primitives.liquidity.arithmetic import Q96, root_of, tick_at
 from tests.exchange import perpetual_world
 from tests.exchange.world import World, buy, codes, restored, sell
-from tests.features.amm.rules.world import add, take
+from tests.features.amm.rules.world import add, fills, take
 
 XOM, USD, COIN = 0, 1, 10**8
 ONE_DOLLAR, THOUSAND = 10_000, 100_000  # as a price in ticks; XOM as a size in lots
@@ -25,15 +25,16 @@ MOST_HOURS = HOURS // 2 + 1
 class Markets(World):
     """A devnet's tokens and fees, with a second market without fees."""
 
-    def __init__(self, version=8):
-        self.version = version
+    def __init__(self):
         markets = [STANDARD, Market("FREE", XOM, USD, 10**6, 1, 0, 0)]
         super().__init__(tokens=TOKENS, markets=markets, fees=FEES)
         owners = self.alice.address, self.bob.address
         self.run(report=[self.chain.add(one, it, 10**17) for one in owners for it in (XOM, USD)])
 
     def do(self, trader, *actions):
-        assert codes(self.run(trader.envelope(*actions, last_valid=999))) == []
+        result = self.run(trader.envelope(*actions, last_valid=999))
+        assert codes(result) == []
+        return result
 
     def trade(self, ticks, lots, market=0):
         self.do(self.alice, sell(ticks, lots, market=market))
@@ -49,7 +50,7 @@ class Markets(World):
     def buy_from_own_position(self, ticks, lots):
         lower = tick_at(root_of(ticks, 10**6)) // 60 * 60 + 60
         position = add(lower, lower + 60, 2_000 * COIN, 0, price=ticks)
-        self.do(self.bob, position, take(Side.BUY, lots), RemoveLiquidity(1))
+        return self.do(self.bob, position, take(Side.BUY, lots), RemoveLiquidity(1))
 
     @property
     def volume(self):
@@ -85,7 +86,7 @@ def test_the_oracle_decides_while_it_has_an_index():
     symbols = [token.symbol for token in perpetual_world.TOKENS]
     ether, dollar = symbols.index("ETH"), perpetual_world.USD_TOKEN
     spot = Market("ETH-USD", ether, dollar, 10**5, 10, 0, 0)
-    world = perpetual_world.PerpetualWorld(version=8, markets=[spot, *perpetual_world.MARKETS[1:]])
+    world = perpetual_world.PerpetualWorld(markets=[spot, *perpetual_world.MARKETS[1:]])
     context = world.exchange.context
     prices, pool = context.the(ReferencePrices), context.the(Amm).pool(0)
     terms = world.perpetuals.clearing.contracts[perpetual_world.ETH].terms
@@ -100,24 +101,23 @@ def test_the_oracle_decides_while_it_has_an_index():
     assert restored(world.exchange).context.the(ReferencePrices).of(ether) == 3 * index
 
 
-@pytest.mark.parametrize(("version", "dollars"), [(7, 10_000), (8, 0.04)])
-def test_only_version_7_counts_a_lot_from_ones_own_position_at_its_price(version, dollars):
-    world = Markets(version)
+def test_a_lot_from_ones_own_position_does_not_count_at_its_price():
+    world = Markets()
     world.buy_from_own_position(10**10, 1)
-    assert world.volume == pytest.approx(dollars, rel=0.02)
+    assert world.volume == pytest.approx(0.04, rel=0.02)
 
 
-@pytest.mark.parametrize(("version", "dollars"), [(7, 1_000), (8, 0)])
-def test_only_version_7_counts_volume_in_a_market_without_fees(version, dollars):
-    world = Markets(version)
+def test_volume_in_a_market_without_fees_does_not_count():
+    world = Markets()
     world.trade(ONE_DOLLAR, THOUSAND, FREE)
-    assert world.volume == dollars
+    assert world.volume == 0
 
 
 def test_trades_that_pay_the_usual_fees_count_in_full_up_to_the_top_tier():
-    worlds = Markets(7), Markets(8)
-    for world in worlds:
-        world.trade(ONE_DOLLAR, 1_000 * THOUSAND)
-        world.trade(15_000, THOUSAND)
-        world.buy_from_own_position(15_000, THOUSAND)
-    assert worlds[0].volume == worlds[1].volume > 1_003_000
+    world = Markets()
+    world.trade(ONE_DOLLAR, 1_000 * THOUSAND)
+    world.trade(15_000, THOUSAND)
+    traded = fills(world.buy_from_own_position(15_000, THOUSAND))
+    from_position = sum(price * lots for price, lots, _ in traded) / DOLLAR
+    assert from_position > 1_500
+    assert world.volume == pytest.approx(1_001_500 + from_position, abs=0.1)

@@ -44,20 +44,18 @@ def world():
     return Services()
 
 
-@pytest.mark.parametrize(("market", "price"), [(0, 4 * DOLLAR), (1, DOLLAR // 4)])
-def test_a_price_of_version_7_counts_once_it_has_held_for_most_hours(monkeypatch, market, price):
-    monkeypatch.setattr(Services, "version", 7)
+@pytest.mark.parametrize(("market", "price"), [(0, 2 * DOLLAR), (1, DOLLAR // 2)])
+def test_a_service_costs_what_the_reference_price_says(market, price):
     world = Services()
+    owners = world.first.address, world.second.address
+    world.run(report=[world.chain.add(one, token, 10**8) for one in owners for token in (XOM, USD)])
     for _ in range(HOURS // 2):
-        world.trade_for_an_hour(20, market=market)
+        world.trade_for_an_hour(10, 20_000, market)
     assert world.pricing.prices.of(XOM) == DOLLAR
-    world.trade_for_an_hour(20, market=market)
+    world.trade_for_an_hour(10, 20_000, market)
     assert restored(world.exchange).context.the(Pricing).prices.of(XOM) == price
     world.do(world.buyer, BuySubscription("group_video", 1, AMOUNT_MAX))
     assert world.spent() == 2_000 * DOLLAR // price
-    world.version = 8
-    world.run()
-    assert restored(world.exchange).context.the(Pricing).prices.of(XOM) == price
 
 
 def test_a_wash_trade_moves_no_price_however_long_it_stays_the_last(world):

@@ -1,4 +1,4 @@
-"""From version 9 on, a network has up to 128 perpetual markets."""
+"""A network has up to 128 perpetual markets."""
 
 from itertools import product
 
@@ -36,35 +36,32 @@ def counted(monkeypatch):
     return found
 
 
-@pytest.mark.parametrize(("is_legacy", "limit"), [(True, 64), (False, 128)])
-def test_a_report_holds_the_largest_prices_up_to_its_limit(is_legacy, limit):
+def test_a_report_holds_the_largest_prices_up_to_its_limit():
     price = Price(4_095, AMOUNT_MAX, AMOUNT_MAX, 16)
-    full, overfull = (codec.encode(PriceReport([price] * count)) for count in (limit, limit + 1))
-    assert decode_prices(full, is_legacy=is_legacy) == [price] * limit
-    assert decode_prices(overfull, is_legacy=is_legacy) == []
+    full, overfull = (codec.encode(PriceReport([price] * count)) for count in (128, 129))
+    assert decode_prices(full) == [price] * 128
+    assert decode_prices(overfull) == []
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("version", "limit"), [(8, 32), (9, 125)])
-def test_the_version_limits_the_listings(version, limit):
-    world = Network(version)
+def test_the_listings_are_limited():
+    world = Network()
     refusals = []
-    for motion in LISTINGS[: limit + 1]:
+    for motion in LISTINGS[:126]:
         last, time_ms = world.exchange.height + 10, world.exchange.time_ms + 1_000
         votes = [one.envelope(motion, last_valid=last) for one in world.operators[:4]]
         refusals += codes(world.run(*votes, time_ms=time_ms))
     assert refusals == ["E196"] * 4
-    assert len(world.exchange.perpetuals.markets()) == 3 + limit
+    assert len(world.exchange.perpetuals.markets()) == 128
     assert take(restored(world.exchange)) == take(world.exchange)
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("version", "state", "sizes"), [(8, "halted", set()), (9, "good", {66})])
-def test_a_node_ignores_long_reports_before_version_9(version, state, sizes, counted, monkeypatch):
+def test_a_node_takes_long_reports(counted, monkeypatch):
     monkeypatch.setattr(reporting, "PriceReport", lambda prices: PriceReport(prices * 22))
-    with local_node(version=version) as node, Trader.connect(node.url, node.wallet()) as trader:
-        assert {one.state for one in trader.perpetuals.oracle().markets} == {state}
-    assert set(counted) == sizes
+    with local_node() as node, Trader.connect(node.url, node.wallet()) as trader:
+        assert {one.state for one in trader.perpetuals.oracle().markets} == {"good"}
+    assert set(counted) == {66}
 
 
 @pytest.mark.long

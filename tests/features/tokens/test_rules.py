@@ -4,7 +4,6 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.exchange import BlockInput, EntryKind
-from outcry.exchange.admission import version_of
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.system_accounts import burn_address
 from outcry.exchange.money.withdrawals import WITHDRAWALS_PER_OWNER_MAX
@@ -40,11 +39,10 @@ SOL = ListPerpetual("SOL", -1, 1_000)
 
 
 class Network(StakingWorld):
-    """Four operators of equal power on the second vault; `alice` and `bob` may do everything."""
+    """Four operators of equal power; `alice` and `bob` may do everything."""
 
-    def __init__(self, version=7, **founded):
-        self.version = version
-        self.founded = {"vault_version": 2, "tokens": [Token("XOM", 6), Token("USD", 6)]} | founded
+    def __init__(self, **founded):
+        self.founded = {"tokens": [Token("XOM", 6), Token("USD", 6)]} | founded
         super().__init__()
         self.alice, self.bob = self.outsiders[:2]
         self.run(self.alice.authorize(~Scope(0)), self.bob.authorize(~Scope(0)))
@@ -234,15 +232,6 @@ def test_gifts_of_many_tokens_do_not_keep_an_account_from_closing(world):
     world.begin()
     assert codes(world.ask(bob, CloseAccount())) == []
     assert not any(world.leaf(bob))
-
-
-def test_an_id_from_16_on_is_malformed_before_version_7():
-    world = Network(version=6)
-    markets = OpenMarket("A-B", 16, 0, 1, 1, 0, 0), OpenMarket("A-B", 0, 16, 1, 1, 0, 0)
-    for action in (Withdraw(16, 1, VAULT), Pay(16, 1, VAULT), Transfer(16, 1, 1), *markets):
-        assert version_of([buy(1, 1), action]) == 7
-        assert codes(world.ask(world.alice, action)) == ["E101"]
-    assert codes(world.ask(world.alice, Transfer(15, 1, 1))) == ["E202"]
 
 
 @pytest.mark.parametrize("later", [[0], [1, 3, 0], [1, 0, 5], [2, 4, 1, 3, 1], [1, 128, 2, 1], [9]])

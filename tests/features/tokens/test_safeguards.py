@@ -1,4 +1,4 @@
-"""From version 8 on, a later token of little value buys no privileges."""
+"""A later token of little value buys no privileges."""
 
 import pytest
 
@@ -13,9 +13,9 @@ from tests.features.amm.rules.world import add
 from tests.features.tokens.test_rules import ADMIT, LINK, Network
 
 
-def minted(version):
+def minted():
     """A network in which Bob has as much of the later token as he likes."""
-    world = Network(version)
+    world = Network()
     world.admit()
     world.enter(world.bob, LINK, 10**15)
     return world
@@ -23,7 +23,7 @@ def minted(version):
 
 @pytest.mark.parametrize(("sizes", "urgent"), [(50, 0), (51, 1)])
 def test_the_dust_of_a_later_token_follows_from_its_size(sizes, urgent):
-    world = minted(8)
+    world = minted()
     world.begin()
     world.ask(world.bob, Withdraw(LINK, sizes * ADMIT.size_units, world.bob.address))
     assert (len(world.exchange.withdrawals), world.exchange.withdrawals.urgent) == (1, urgent)
@@ -45,39 +45,29 @@ def remaining(world):
     return list(world.exchange.context.the(Amm).positions.by_number)
 
 
-@pytest.mark.parametrize(
-    ("first_version", "version", "left"), [(7, 7, [2, 4]), (7, 8, [1, 2, 4]), (8, 8, [1, 2, 4])]
-)
-def test_a_minted_token_displaces_no_position_in_tokens_of_the_genesis(
-    monkeypatch, first_version, version, left
-):
+def test_a_minted_token_displaces_no_position_in_tokens_of_the_genesis(monkeypatch):
     monkeypatch.setattr(terms, "POSITIONS_MAX", 2)
-    world = minted(first_version)
+    world = minted()
     for token in BASE, QUOTE:
         world.enter(world.alice, token, 10**10)
     world.ask(world.alice, add(-60_000, 60_000, price=500))
     provide(world, world.bob, LINK, 10**13, 10**12, 10**13)
-    world.version = version
-    assert remaining(world) == left
+    assert remaining(world) == [1, 2, 4]
 
 
-@pytest.mark.parametrize(("version", "left"), [(7, [4, 5, 6, 7]), (8, [2, 3, 4, 5])])
-def test_later_tokens_share_their_room_equally(monkeypatch, version, left):
+def test_later_tokens_share_their_room_equally(monkeypatch):
     monkeypatch.setattr(terms, "POSITIONS_MAX", 4)
-    world, other = minted(version), LINK + 1
+    world, other = minted(), LINK + 1
     world.add_tokens([other])
     world.enter(world.alice, other, 10**10)
     provide(world, world.alice, other, 10**6, 10**7, 10**7)
     provide(world, world.bob, LINK, *[10**13] * 4)
-    assert remaining(world) == left
+    assert remaining(world) == [2, 3, 4, 5]
 
 
-@pytest.mark.parametrize(
-    ("version", "token", "refusals"),
-    [(7, QUOTE, []), (8, QUOTE, [DepositTooSmall.code]), (8, LINK, [])],
-)
-def test_a_minted_token_displaces_no_reward_in_another_token(version, token, refusals):
-    world = minted(version)
+@pytest.mark.parametrize(("token", "refusals"), [(QUOTE, [DepositTooSmall.code]), (LINK, [])])
+def test_a_minted_token_displaces_no_reward_in_another_token(token, refusals):
+    world = minted()
     world.enter(world.alice, token, 10**10)
     rewards = [FundReward(0, token, 10**9, 1)] * terms.SPONSORS_MAX
     assert codes(world.ask(world.alice, *rewards)) == []

@@ -8,14 +8,14 @@ from outcry.exchange.money.wallets import TokenIds, Wallets
 from outcry.exchange.snapshots import sections_of, take
 from outcry.exchange.types.actions import Pay, Withdraw
 from outcry.exchange.types.faults import InsufficientFunds, SnapshotUnreadable
-from outcry.primitives import codec, sections
+from outcry.primitives import sections
 from tests.exchange.world import codes, restored
 from tests.features.tokens.test_rules import LINK, Network
 
 
-def network(version, tokens=10):
+def network(tokens=10):
     """Alice holds the first of this many later tokens."""
-    world = Network(version)
+    world = Network()
     world.add_tokens(range(LINK, LINK + tokens))
     world.enter(world.alice, LINK, 500)
     return world
@@ -30,10 +30,9 @@ def later_wallets(exchange):
     ]
 
 
-@pytest.mark.parametrize("version", [7, 8])
 @pytest.mark.parametrize("tokens", [10, 100])
-def test_rollup_blocks_queries_audits_and_snapshots_create_no_wallets(version, tokens):
-    world = network(version, tokens)
+def test_rollup_blocks_queries_audits_and_snapshots_create_no_wallets(tokens):
+    world = network(tokens)
     refused = world.ask(world.bob, Withdraw(LINK, 1, world.bob.address))
     assert codes(refused) == [InsufficientFunds.code]
     assert len(world.leaf(world.bob)) == 2
@@ -44,20 +43,12 @@ def test_rollup_blocks_queries_audits_and_snapshots_create_no_wallets(version, t
 
 
 def test_ten_times_the_tokens_lengthen_only_the_first_stored_account():
-    few, many = (accounts_record(network(8, count).exchange.accounts) for count in (10, 100))
+    few, many = (accounts_record(network(count).exchange.accounts) for count in (10, 100))
     assert list(map(len, few.accounts[1:])) == list(map(len, many.accounts[1:]))
 
 
-def test_version_7_stores_an_entry_for_each_account_and_token():
-    record = accounts_record(network(7).exchange.accounts)
-    accounts = list(record.decoded())
-    assert {tuple(kept.wallets[LINK + 1 :]) for kept in accounts} == {((0, 0, -1),) * 9}
-    assert ACCOUNTS.pack(record).data == codec.encode([accounts])
-
-
-@pytest.mark.parametrize("version", [7, 8])
-def test_an_empty_wallet_changes_neither_snapshot_nor_leaf(version):
-    world = network(version)
+def test_an_empty_wallet_changes_neither_snapshot_nor_leaf():
+    world = network()
     accounts = world.exchange.accounts
     bob = accounts.known(world.bob.address)
     before = take(world.exchange), accounts.leaf(bob)
@@ -67,7 +58,7 @@ def test_an_empty_wallet_changes_neither_snapshot_nor_leaf(version):
 
 def test_a_waiting_withdrawal_is_published_although_its_wallet_was_not_restored(monkeypatch):
     monkeypatch.setattr("outcry.exchange.money.withdrawals.WithdrawalQueue.take", lambda _: ())
-    world = network(8)
+    world = network()
     alice, bob = world.alice, world.bob
     gift, withdrawal = Pay(LINK, 200, bob.address), Withdraw(LINK, 200, bob.address)
     assert codes(world.run(alice.envelope(gift), bob.envelope(withdrawal))) == []
@@ -79,7 +70,7 @@ def test_a_waiting_withdrawal_is_published_although_its_wallet_was_not_restored(
 
 @pytest.mark.parametrize("wallets", [[], [(0, 0, -1)] * 99, [(-1, 0, -1)] * 2])
 def test_a_snapshot_with_impossible_wallets_is_refused(wallets):
-    exchange = network(8).exchange
+    exchange = network().exchange
     *others, last = accounts_record(exchange.accounts).decoded()
     damaged = ACCOUNTS.pack(AccountsRecord.of([*others, replace(last, wallets=wallets)]))
     parts = [damaged if one.name == damaged.name else one for one in sections_of(exchange)]

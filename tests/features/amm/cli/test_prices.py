@@ -5,7 +5,6 @@ import re
 
 import pytest
 
-from outcry.features.amm.client.faults import ResizingUnavailable
 from tests.features.amm.cli.test_commands import ADD
 from tests.features.amm.traders import USD, convert, free, provide
 
@@ -80,12 +79,6 @@ def test_a_position_grows_and_shrinks_to_the_least_size(run, trader):
     assert "is not a percentage" in run("liquidity remove XOM-USD 1 25", 2)
     run(f"liquidity remove XOM-USD 1 {named(run('liquidity remove XOM-USD 1 99%', 1))}")
     assert trader.liquidity.positions()[0].quote < 6 * USD
-
-
-@pytest.mark.outcry(version=7)
-def test_version_7_resizes_nothing(run):
-    run(ADD)
-    assert ResizingUnavailable.code in run("liquidity remove XOM-USD 1 25%", 1)
 
 
 def test_the_yield_is_a_year_of_the_last_days_fees_and_rewards(run, connect, outcry_node):

@@ -111,16 +111,6 @@ def test_what_cannot_work_is_refused_before_it_is_sent(connect):
     assert trader.statistics().envelopes_sent == sent
 
 
-@pytest.mark.outcry(version=6)
-def test_nothing_new_is_sent_before_version_7(connect):
-    trader = connect()
-    assert trader.liquidity.pools() == trader.liquidity.positions() == []
-    with pytest.raises(RefusedByNode, match="version 7"):
-        trader.liquidity.quote(1, "USD", "XOM")
-    with pytest.raises(MalformedEnvelope, match="version 7"):
-        trader.liquidity.group([], borrow={"USD": 1})
-
-
 @pytest.mark.long
 def test_without_a_bond_a_removal_travels_open_and_a_conversion_not_at_all(connect):
     trader = connect(XOM=100)

@@ -1,18 +1,16 @@
-"""Pools beside the other rules: work that nobody pays for, and results of earlier versions."""
+"""Pools beside the other rules: work that nobody pays for."""
 
 from random import Random
 
 import pytest
 
-from outcry.exchange.matching.book import ANY_PRICE_KEY
-from outcry.exchange.matching.fillability import cost_to_fill
 from outcry.exchange.types.actions import Iceberg, Lifetime, SelfTrade, Side, Together, Transfer
 from outcry.exchange.work.meter import ENVELOPE_STEPS_MAX
 from outcry.features.amm.types.actions import Convert, FlashLoan, RemoveLiquidity
 from outcry.primitives.liquidity.curve import Curve
 from outcry.primitives.liquidity.lots import FINE_LEVELS_MAX
 from tests.all_features.atomicity import check_atomicity
-from tests.exchange.world import World, buy, codes, place, sell
+from tests.exchange.world import codes, place
 from tests.features.amm.rules.world import (
     DEPOSIT,
     FUNDS,
@@ -87,15 +85,6 @@ def test_a_deep_view_of_the_book_shows_the_far_lots_of_the_pool_in_few_levels(wo
     assert FINE_LEVELS_MAX < len(levels) < 2 * FINE_LEVELS_MAX
     result = world.do(world.bob, take(side, 2**40 // PRICE, levels[-3][0]))
     assert sum(lots for _, lots, _ in fills(result)) == sum(lots for _, lots in levels[:-2])
-
-
-def test_no_lots_are_fillable_only_if_there_is_an_offer_as_before_pools():
-    """Versions 1 to 5 do not refuse such a size if the exchange has computed it."""
-    world = World()
-    world.run(world.alice.envelope(sell(10, 1)), world.bob.envelope(buy(5, 1)))
-    book, bob = world.exchange.engine.books[0], world.exchange.accounts.known(world.bob.address)
-    terms = ANY_PRICE_KEY, 0, SelfTrade.CANCEL_RESTING
-    assert [cost_to_fill(bob, side, *terms) for side in (book.asks, book.bids)] == [0, None]
 
 
 def any_action(rng, market):

@@ -10,12 +10,8 @@ from tests.features.amm.rules.world import add
 LISTING = OpenMarket("BASE-QUOTE2", 0, 1, 1_000, 1, 1_000, 2_000)
 
 
-class Listed(StakingWorld):
-    version = 7
-
-
 def test_a_listing_names_its_pools_fee_and_closing_it_returns_all_money():
-    world = Listed()
+    world = StakingWorld()
     trader, amm = world.outsiders[0], world.exchange.context.the(Amm)
     for token in (0, 1):
         world.chain.add(trader.address, token, 10**9)

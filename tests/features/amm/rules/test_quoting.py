@@ -21,9 +21,9 @@ FAR, SCREEN = 10**11, 65  # so many positions have more bounds than a pool looks
 ASK, HIDDEN_BID = PRICE + 1, 5 * PRICE
 
 
-def with_hidden_bid(version=8, ask=ASK, **terms):
+def with_hidden_bid(ask=ASK, **terms):
     """A deep book, and a pool whose bid above the asks lies behind positions without a lot."""
-    world = LiquidityWorld(version=version, **terms)
+    world = LiquidityWorld(**terms)
     world.do(world.carol, sell(PRICE, 1), sell(ask, 10**6), buy(PRICE - 1, 10**6))
     world.do(world.bob, take(Side.BUY, 1))
     for upper in range(world.bound_at(FAR), 0, -120)[:SCREEN]:
@@ -39,10 +39,9 @@ def uncover(world, *then):
     return world.run(*(world.alice.envelope(one, last_valid=999) for one in actions))
 
 
-@pytest.mark.parametrize(("version", "is_through"), [(7, True), (8, False)])
-def test_only_version_7_prints_a_trade_above_the_best_ask(version, is_through):
-    [(price, _, _)] = fills(uncover(with_hidden_bid(version), take(Side.SELL, 1)))
-    assert (price > ASK) == is_through
+def test_no_trade_is_printed_above_the_best_ask():
+    [(price, _, _)] = fills(uncover(with_hidden_bid(), take(Side.SELL, 1)))
+    assert price <= ASK
 
 
 def test_the_pool_takes_the_crossed_orders_at_their_price_in_the_next_block():
@@ -101,23 +100,21 @@ def test_the_pool_quotes_again_once_the_crossed_orders_are_cancelled():
     assert snapshot(twin) == snapshot(world.exchange)
 
 
-@pytest.mark.parametrize(("version", "halts"), [(7, True), (8, False)])
-def test_only_version_7_halts_at_a_bid_that_crosses_the_book(version, halts):
-    result = uncover(with_hidden_bid(version, rules=HALTING), sell(ASK, 1))
-    assert bool(events(result, Halted)) == halts
+def test_a_bid_that_crosses_the_book_causes_no_halt():
+    result = uncover(with_hidden_bid(rules=HALTING), sell(ASK, 1))
+    assert not events(result, Halted)
 
 
-@pytest.mark.parametrize(("version", "cancelled"), [(7, 1), (8, 0)])
-def test_only_version_7_cancels_orders_if_the_pool_runs_out_of_steps(version, cancelled):
-    world = with_hidden_bid(version, rules=HALTING)
+def test_no_order_is_cancelled_if_the_pool_runs_out_of_steps():
+    world = with_hidden_bid(rules=HALTING)
     for price in range(HIDDEN_BID - 1_000, 4 * PRICE, -1_000):
         world.provide(world.bound_at(price), world.bound_at(price) + 60, 0, 10**6)
     world.pool.book.call()
     world.do(world.alice, *map(RemoveLiquidity, range(1, 6)))
     result = world.wait(HALTING.halt_ms)
     assert events(result, Reopened)
-    assert [one.reason for one in events(result, Closed)].count("steps") == cancelled
-    assert cancelled or {price for price, _, _ in fills(world.run())} == {ASK}
+    assert "steps" not in [one.reason for one in events(result, Closed)]
+    assert {price for price, _, _ in fills(world.run())} == {ASK}
 
 
 @pytest.mark.parametrize("side", Side)

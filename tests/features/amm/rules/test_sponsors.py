@@ -51,23 +51,22 @@ def test_only_a_larger_reward_ends_the_smallest_and_its_sponsor_cannot_take_it_b
     assert len(world.pool.rewards) == SPONSORS_MAX
 
 
-@pytest.mark.parametrize(("version", "fee"), [(7, 0), (8, 20)])
 @pytest.mark.parametrize("is_cover", [False, True])
-def test_displacing_a_sponsor_costs_a_part_of_its_deposit(monkeypatch, is_cover, version, fee):
+def test_displacing_a_sponsor_costs_a_part_of_its_deposit(monkeypatch, is_cover):
     def deposit(units):
         return SetCover(0, units) if is_cover else FundReward(0, USD, units, 1)
 
     for module in "types.terms", "rules.rewards":
         monkeypatch.setattr(f"outcry.features.amm.{module}.SPONSORS_MAX", 1)
-    world = LiquidityWorld(version=version)
+    world = LiquidityWorld()
     world.do(world.carol, deposit(2_000))
-    assert paid(world.do(world.bob, deposit(10**6), SetCover(0, 0)), "forfeit") == fee
+    assert paid(world.do(world.bob, deposit(10**6), SetCover(0, 0)), "forfeit") == 20
     world.wait(DAY_MS)
-    assert (world.gains(world.carol), world.gains(world.bob)) == ([0, 0, 0], [0, -fee, 0])
+    assert (world.gains(world.carol), world.gains(world.bob)) == ([0, 0, 0], [0, -20, 0])
 
 
-def covered(cover=DEPOSIT, version=8):
-    world = LiquidityWorld(version=version)
+def covered(cover=DEPOSIT):
+    world = LiquidityWorld()
     world.do(world.carol, SetCover(0, cover))
     return world, world.provide(*WIDE, wants_cover=True)
 
@@ -86,18 +85,14 @@ def test_cover_pays_the_loss_against_holding_up_to_what_was_set_aside(price):
     assert world.gains(world.carol) == [0, -units, 0]
 
 
-@pytest.mark.parametrize(("opened_in", "units"), [(7, DEPOSIT // 10), (8, 0)])
 @pytest.mark.parametrize(("side", "true_price"), [(Side.BUY, 30_000), (Side.SELL, 3_500)])
-def test_only_a_position_of_version_7_is_paid_for_a_false_first_price(
-    opened_in, units, side, true_price
-):
-    world, _ = covered(version=opened_in)
-    world.version = 8
+def test_no_position_is_paid_for_a_false_first_price(side, true_price):
+    world, _ = covered()
     world.do(world.alice, take(side, 10**6, true_price))
     for wait_ms in BASELINE_MS, COVER_MS:
         world.exchange = restored(world.exchange)
         result = world.wait(wait_ms)
-    assert paid(result, "cover") == units
+    assert paid(result, "cover") == 0
 
 
 def test_a_false_price_that_nobody_can_trade_at_is_no_baseline():

@@ -1,6 +1,5 @@
 """An exchange of three tokens with pools: Alice provides, Bob takes, Carol does the rest."""
 
-from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.actions import PRICE_TICKS_MAX, Lifetime
 from outcry.exchange.types.events import Filled
 from outcry.exchange.types.genesis import Market, MarketRules, Token
@@ -17,8 +16,7 @@ HALTING = MarketRules(band_ppm=50_000, halt_ms=1_000)
 
 
 class LiquidityWorld(World):
-    def __init__(self, rules=None, lot=LOT, tick=1, taker_ppm=2_000, version=NEWEST, **changes):
-        self.version = version
+    def __init__(self, rules=None, lot=LOT, tick=1, taker_ppm=2_000, **changes):
         pairs = ("A-USD", A, USD), ("B-USD", B, USD), ("A-B", A, B)
         terms = lot, tick, taker_ppm // 2, taker_ppm, rules or MarketRules()
         super().__init__(

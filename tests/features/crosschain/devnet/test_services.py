@@ -18,14 +18,10 @@ def test_without_solanas_runtime_nothing_starts(outcry, tmp_path, monkeypatch): 
     assert not (tmp_path / "new" / "evm").exists()
 
 
-@pytest.mark.outcry(version=5)
-def test_an_old_network_gets_no_chains_and_so_no_solver(outcry_node, monkeypatch):
+def test_a_solver_needs_the_other_chains(outcry_node, monkeypatch):
     monkeypatch.setattr(services, "running_nodes", lambda _: [outcry_node.url])
-    cluster = Cluster(outcry_node.log.parents[2])
-    with pytest.raises(OtherChainsFailed, match="too old"):
-        services.start_chains(cluster)
     with pytest.raises(OtherChainsFailed, match="start chains"):
-        services.start_solver(cluster, print)
+        services.start_solver(Cluster(outcry_node.log.parents[2]), print)
 
 
 def test_a_network_whose_vault_has_stopped_goes_on_without_a_solver(tmp_path, monkeypatch):

@@ -18,7 +18,7 @@ from outcry.primitives import merkle
 from outcry.primitives.ed25519 import SigningKey
 from tests.exchange.staking.staking_world import FUNDS
 from tests.exchange.world import NETWORK, Trader, codes, restored
-from tests.features.crosschain.rules.world import BOND, UNITS, USD, XOM, LockWorld, Swap
+from tests.features.crosschain.rules.world import BOND, UNITS, USD, XOM, Swap
 
 
 @pytest.mark.parametrize("direction", ["deposit", "withdrawal"])
@@ -192,24 +192,6 @@ def test_a_swap_costs_validators_no_rollup_block(world):
     world.begin()
     index = world.exchange.accounts.known(world.trader.address).index
     assert world.balances.leaf(index)[1][USD] == FUNDS + UNITS
-
-
-def test_version_7_cuts_a_rollup_block_whenever_the_lock_is_in_another_leaf(monkeypatch):
-    monkeypatch.setattr(LockWorld, "version", 7)
-    world = LockWorld()
-
-    def published():
-        index = world.exchange.accounts.known(world.trader.address).index
-        return world.balances.leaf(index)[1][USD] - FUNDS
-
-    swap = world.opened()
-    assert world.wait(1_000).rollup is None
-    swap.send("owner", "confirm")
-    assert published() == UNITS
-    assert world.wait(1_000).rollup is None
-    swap.wait_for_turn(3)
-    swap.send("owner", "take")
-    assert published() == 0
 
 
 def test_nothing_but_the_lock_moves_locked_money(world):

@@ -38,14 +38,6 @@ def test_locks_open_only_while_no_rollup_block_is_overdue():
     assert Swap(world).open() == []
 
 
-def test_version_7_opens_locks_all_the_same(monkeypatch):
-    monkeypatch.setattr(LockWorld, "version", 7)
-    world = LockWorld()
-    world.wait(SILENCE_MS_MAX)
-    world.wait(2 * UNSETTLED_MS_MAX)
-    assert Swap(world).open() == []
-
-
 def test_the_state_is_no_larger_after_ten_times_as_many_overdue_rollup_blocks():
     world, sizes = LockWorld(), []
     for _ in range(20):

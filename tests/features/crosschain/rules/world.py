@@ -65,8 +65,6 @@ class Swap:
 
 
 class LockWorld(StakingWorld):
-    version = 8
-
     def __init__(self):
         super().__init__()
         self.solver, self.trader, self.stranger, _ = self.outsiders

@@ -162,15 +162,3 @@ async def test_a_lock_is_its_owners_value_until_taken_and_its_fee_is_income(node
     assert await income() > earned
     await solver.do(swap.traders.take())
     assert (await values())[-1] == before - UNITS
-
-
-@pytest.mark.long
-@pytest.mark.outcry(version=5)
-async def test_a_network_without_the_feature_has_empty_lists(outcry_node, solver):
-    async with Viewer.connect(outcry_node.url) as viewer:
-        swaps, swap = viewer.crosschain, ManualSwap(solver)
-        assert await swaps.sheets() == await swaps.pending_locks(solver.address) == []
-        assert await swaps.lock_history(solver.address) == []
-        assert await swaps.lock(swap.id) is await swaps.proven_lock(swap.id) is None
-        with pytest.raises(RefusedByNode, match="no cross-chain swaps"):
-            await swaps.relay(swap.request)

@@ -106,15 +106,6 @@ def test_a_ticket_needs_the_money_for_its_shares(world):
     world.refuses(world.bob, world.ticket(spare=WEALTH), InsufficientFunds)
 
 
-def test_only_a_larger_ticket_ends_the_smallest_under_version_7(monkeypatch):
-    monkeypatch.setattr(FundWorld, "version", 7)
-    world = FundWorld()
-    monkeypatch.setattr(terms, "TICKETS_MAX", 1)
-    world.join([world.alice])
-    world.refuses(world.bob, world.ticket(spare=SHARES), errors.TicketRefused)
-    assert reasons(world.do(world.bob, world.ticket(shares=2 * SHARES))) == ["displaced"]
-
-
 def test_only_the_treasury_allocates_and_it_is_no_part_of_a_crowd(world, treasury):
     world.refuses(world.bob, Allocate(FUND, SHARES, 1, 1), errors.NotTreasury)
     world.refuses(treasury, Allocate(FUND, SHARES, 1, WEALTH + 1), InsufficientFunds)

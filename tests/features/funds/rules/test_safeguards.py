@@ -1,4 +1,4 @@
-"""The corrections of version 8 to the rules of funds and their queues."""
+"""The rules that keep funds and their queues from being abused."""
 
 import pytest
 
@@ -19,10 +19,6 @@ from tests.features.funds.rules.world import FUND, SHARES, FundWorld
 class OracleWorld(FundWorld):
     """A world whose base token is ETH, for which validators can report an index."""
 
-    def __init__(self, version, exponent=None):
-        self.version = version
-        super().__init__(exponent)
-
     def make_exchange(self, **changes):
         self._founded["tokens"][0] = Token("ETH", 6, 100)
         return super().make_exchange(**changes)
@@ -41,13 +37,9 @@ def pause_redemptions(world):
     world.exchange.pauses.end_with_epoch(height)
 
 
-@pytest.mark.parametrize(
-    ("version", "index_cents", "is_reinvested"), [(7, 50, True), (8, 50, False), (8, 100, True)]
-)
-def test_a_fund_does_not_reinvest_at_a_mean_that_the_oracle_contradicts(
-    version, index_cents, is_reinvested
-):
-    world = OracleWorld(version)
+@pytest.mark.parametrize(("index_cents", "is_reinvested"), [(50, False), (100, True)])
+def test_a_fund_does_not_reinvest_at_a_mean_that_the_oracle_contradicts(index_cents, is_reinvested):
+    world = OracleWorld()
     world.buy()
     world.trade(10_000)
     world.trade(-10_000)
@@ -57,12 +49,11 @@ def test_a_fund_does_not_reinvest_at_a_mean_that_the_oracle_contradicts(
     assert (world.fund.position.liquidity > SHARES * FINE) == is_reinvested
 
 
-@pytest.mark.parametrize(("version", "refusals"), [(7, []), (8, [FundUnavailable.code])])
-def test_no_shares_are_sold_while_redemptions_are_paused(version, refusals):
-    world = OracleWorld(version)
+def test_no_shares_are_sold_while_redemptions_are_paused():
+    world = OracleWorld()
     pause_redemptions(world)
-    assert codes(world.ask(world.bob, world.purchase())) == refusals
-    assert codes(world.ask(world.bob, world.ticket())) == refusals
+    assert codes(world.ask(world.bob, world.purchase())) == [FundUnavailable.code]
+    assert codes(world.ask(world.bob, world.ticket())) == [FundUnavailable.code]
 
 
 def test_a_batch_waits_until_shares_can_be_redeemed_again():
@@ -76,13 +67,12 @@ def test_a_batch_waits_until_shares_can_be_redeemed_again():
     assert world.fund.shares == 10 * SHARES
 
 
-@pytest.mark.parametrize(("version", "left"), [(7, []), (8, [1])])
-def test_a_ticket_that_is_cancelled_at_once_removes_no_other(monkeypatch, version, left):
+def test_a_ticket_that_is_cancelled_at_once_removes_no_other(monkeypatch):
     monkeypatch.setattr(terms, "TICKETS_MAX", 1)
-    world = OracleWorld(version)
+    world = OracleWorld()
     world.join([world.alice])
     world.do(world.bob, world.ticket(shares=2 * SHARES), CancelTicket(2))
-    assert list(world.tickets) == left
+    assert list(world.tickets) == [1]
 
 
 def test_each_queue_of_a_full_network_has_room_for_one_batch(monkeypatch):
@@ -98,9 +88,8 @@ def test_each_queue_of_a_full_network_has_room_for_one_batch(monkeypatch):
 
 
 @pytest.mark.parametrize("pause", [Pause("feature", "treasury"), Pause("action", "Allocate")])
-@pytest.mark.parametrize(("version", "reserved"), [(7, 500), (8, 0)])
-def test_an_allocation_can_be_ended_but_not_changed_in_a_pause(pause, version, reserved):
-    world = OracleWorld(version)
+def test_an_allocation_can_be_ended_but_not_changed_in_a_pause(pause):
+    world = OracleWorld()
     world.vote(AppointTreasury(world.bob.address))
     world.do(world.bob, Allocate(FUND, SHARES, 0, 500))
     now = world.exchange.height + 1, world.exchange.time_ms
@@ -108,12 +97,11 @@ def test_an_allocation_can_be_ended_but_not_changed_in_a_pause(pause, version, r
     changes = Allocate(FUND, SHARES, 0, 1), Allocate(FUND, SHARES, 1, 0)
     assert codes(world.ask(world.bob, *changes)) == [ActionPaused.code] * 2
     world.ask(world.bob, Allocate(FUND, SHARES, 0, 0))
-    assert world.balance(world.bob, QUOTE)[1] == reserved
+    assert world.balance(world.bob, QUOTE)[1] == 0
 
 
-@pytest.mark.parametrize("version", [7, 8])
-def test_ten_accounts_collect_less_than_six_millionths_of_their_purchase_as_interest(version):
-    world, allocated = OracleWorld(version), 10**9
+def test_ten_accounts_collect_less_than_six_millionths_of_their_purchase_as_interest():
+    world, allocated = OracleWorld(), 10**9
     accounts = world.providers(10)
     base, quote = world.fund.assets().cost(SHARES)
     worth = 10 * (world.exchange.context.the(Pricing).value(BASE, base) + quote)

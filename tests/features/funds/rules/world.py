@@ -24,8 +24,6 @@ THIRD = 2
 
 
 class FundWorld(StakingWorld, PoolWorld):
-    version = 8
-
     def __init__(self, exponent=None, rules=None, day_units=WEALTH, keys=KEYS, factory=FACTORY):
         self._founded = {
             "tokens": [Token(name, 6, 100) for name in ("XOM", "USD", "ABC")],

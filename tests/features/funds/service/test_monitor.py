@@ -122,7 +122,6 @@ def test_a_new_monitor_reads_no_entry_that_was_saved(monitors, outcry_node, conn
 
 
 @pytest.mark.long
-@pytest.mark.outcry(version=5)
 def test_a_network_without_funds_answers_with_nothing(outcry_node, connect):
     trader, metrics = connect(), httpx.get(f"{outcry_node.url}/metrics", trust_env=False).text
     assert 'outcry_funds_shares{fund=""} 0.0' in metrics

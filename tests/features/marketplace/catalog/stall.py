@@ -20,7 +20,7 @@ from tests.node.api.api_perpetual_world import route_of
 from tests.node.api.api_promise import breaches
 
 PRICE = 20 * 10**6
-SHOP_PATHS = (  # of moderation and paid services, which need version 7
+SHOP_PATHS = (  # of moderation and paid services
     "/v1/shop/reports",
     "/v1/shop/terms",
     "/v1/shop/terms/proposals",

@@ -93,10 +93,3 @@ def test_a_featured_listing_comes_first_and_says_so(outcry_node):
 
         wait_until(is_featured)
         assert stall.find("lamp") == stall.find(seller=stall.address)[::-1] == [older, newer]
-
-
-@pytest.mark.outcry(version=6)
-def test_an_older_network_says_that_it_has_no_marketplace(outcry_node):
-    for path in "", "/listings", "/arbiters":
-        response = httpx.get(f"{outcry_node.url}/v1/shop{path}", trust_env=False)
-        assert response.json()["error"]["code"] == "E393"

@@ -183,14 +183,6 @@ def test_anybody_reads_the_discussion_of_a_listing(run, seller, buyer):
     assert "With a bulb?" in run(seller, "discuss 1")
 
 
-@pytest.mark.long
-@pytest.mark.outcry(version=6)
-def test_an_older_network_says_that_it_has_no_marketplace(run, seller):
-    for line in "search", "sell Lamp --price 9 --token USD", "close 1":
-        assert "version 7" in run(seller, line, code=1)
-    run(seller, "export", group=())
-
-
 def test_watch_says_when_it_is_your_turn(run, seller, buyer, monkeypatch):
     changes = MarketplaceTrader._changes
 

@@ -129,7 +129,7 @@ def finish(exchange):
     marketplace = exchange.context.the(Marketplace)
     for days in (0, 30, 30):
         time_ms = exchange.time_ms + days * DAY_MS
-        exchange.apply(BlockInput(exchange.height + 1, time_ms, (), version=exchange.version))
+        exchange.apply(BlockInput(exchange.height + 1, time_ms, ()))
     exchange.audit()
     ended = marketplace.purchases.find(1)
     assert ended.refunded + ended.proceeds + ended.commission + ended.dispute.fee == PRICE

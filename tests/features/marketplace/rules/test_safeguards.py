@@ -1,4 +1,4 @@
-"""From version 8 on, bonds and reviews cost something, and an unshipped purchase stays open."""
+"""Bonds and reviews cost something, and an unshipped purchase stays open."""
 
 from hashlib import sha256
 from statistics import mean
@@ -8,13 +8,12 @@ import pytest
 from outcry.exchange.types.actions import CloseAccount, Withdraw
 from outcry.features.marketplace.types import actions as shop
 from outcry.features.marketplace.types.terms import UNBONDING_MS, UNSHIPPED
-from tests.exchange.world import codes, restored
+from tests.exchange.world import restored
 from tests.features.marketplace.rules.world import (
     BOND,
     PRICE,
     USD,
     XOM,
-    Shop,
     file,
     review_key,
     sealed_review,
@@ -23,20 +22,12 @@ from tests.features.marketplace.rules.world import (
 LARGE_BOND = shop.SetArbiter(400 * BOND, 0, ["en"])
 
 
-@pytest.fixture
-def old_world(monkeypatch):
-    monkeypatch.setattr(Shop, "version", 7)
-    return Shop()
-
-
-@pytest.mark.parametrize("version", [7, 8])
 @pytest.mark.parametrize("is_raised", [False, True])
-def test_only_version_7_draws_a_bond_younger_than_the_purchase(old_world, version, is_raised):
-    world, late = old_world, old_world.operators[0]
+def test_no_bond_is_drawn_that_is_younger_than_the_purchase(world, is_raised):
+    late = world.operators[0]
     if is_raised:
         world.do(late, shop.SetArbiter(BOND, 0, ["en"]))
     world.reach("appealed")
-    world.version = version
     world.do(late, LARGE_BOND)
     world.reach("appealed")
     world.exchange = restored(world.exchange)
@@ -45,7 +36,7 @@ def test_only_version_7_draws_a_bond_younger_than_the_purchase(old_world, versio
         mean(draw.pick(seed, {world.first.address}).address == late.address for seed in seeds)
         for _, draw in world.shop.arbiters.draws(map(world.purchase, (1, 2)))
     ]
-    assert chances == pytest.approx([1 if version == 7 else is_raised / 2, 1], abs=0.07)
+    assert chances == pytest.approx([is_raised / 2, 1], abs=0.07)
 
 
 def test_a_bond_is_free_thirty_days_after_the_last_case(world):
@@ -95,20 +86,9 @@ def test_a_review_that_cannot_be_paid_is_not_stored(world):
 
 @pytest.mark.parametrize("state", UNSHIPPED)
 @pytest.mark.parametrize("step", [shop.ConfirmPurchase(1), shop.ProposeSplit(1, 5)], ids=repr)
-def test_an_unshipped_purchase_keeps_its_note_and_is_refunded(old_world, state, step):
-    world = old_world
-    world.do(world.seller, shop.ProposeSplit(world.reach(state), 5))
-    world.version = 8
+def test_an_unshipped_purchase_keeps_its_note_and_is_refunded(world, state, step):
+    assert world.refused(world.seller, shop.ProposeSplit(world.reach(state), 5))
     assert world.refused(world.buyer, step)
     assert file("note") in world.purchase().files()
     world.wait()
     assert (world.purchase().state, world.gains()) == ("refunded", (0, 0, 0, 0))
-
-
-def test_version_7_releases_early_frees_a_bond_at_once_and_charges_no_review(old_world):
-    world = old_world
-    assert codes(world.ask(world.buyer, shop.ConfirmPurchase(world.reach("paid")))) == []
-    world.do(world.seller, shop.CancelPurchase(world.reach("paid")))
-    world.do(world.buyer, sealed_review(2, world.buyer.address, 1))
-    world.do(world.first, CloseAccount())
-    assert (world.balance(world.first, XOM), world.gains()[0]) == ((0, 0), -PRICE)

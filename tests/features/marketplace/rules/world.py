@@ -46,8 +46,6 @@ def sealed_review(purchase, author, stars):
 
 
 class Shop(StakingWorld):
-    version = 8
-
     def __init__(self):
         super().__init__()
         self.seller, self.buyer, self.first, self.second = self.outsiders

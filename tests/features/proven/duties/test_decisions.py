@@ -200,8 +200,6 @@ def test_the_head_is_reported_once_and_taken_back_after_a_reorganisation(world):
         rules, operator = world.exchange.context.the(ProvenHead), world.exchange.inbox.holders[0]
         return head_reports_due(rules, operator, chain, list(world.builder.built), [])
 
-    world.version = 8
-    world.run()
     first, second = (block.root for block in world.cut)
     assert due(head(0, first, second)) == due(head(9, final=2)) == []
     assert due(head(second, final=2)) == [ProvenHeadReport(2)]

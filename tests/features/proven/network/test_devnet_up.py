@@ -80,7 +80,6 @@ def test_a_chain_whose_clock_is_far_ahead_gets_no_proven_market(tmp_path):
             node.wait_for_proofs()
 
 
-@pytest.mark.parametrize("options", [{"proven": "yes"}, {"proven": True, "version": 6}])
-def test_a_node_refuses_a_proven_market_that_it_cannot_have(options):
-    with pytest.raises(LocalNodeMisused, match="proven"), local_node(**options):
+def test_a_node_refuses_a_proven_option_that_is_no_boolean():
+    with pytest.raises(LocalNodeMisused, match="proven"), local_node(proven="yes"):
         pass

@@ -4,6 +4,7 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.exchange import BlockInput
+from outcry.exchange.pauses import action_pause
 from outcry.exchange.types.actions import CancelAll, Lifetime, Pay, Side
 from outcry.exchange.types.events import Transferred
 from outcry.exchange.types.faults import TooManyOrders
@@ -49,12 +50,14 @@ def test_no_order_can_be_taken_after_a_pause_in_which_it_could_not_be_cancelled(
     assert events_of(world.place(ALICE, Side.SELL), ProvenFilled)
 
 
-def test_a_defect_in_a_proven_book_pauses_no_cancellation_elsewhere(monkeypatch):
+def test_a_defect_in_a_proven_book_pauses_no_cancellation_of_others(monkeypatch):
     world = RecoveringWorld.opened()
     world.place(ALICE, Side.SELL)
     plant(monkeypatch, Sequencer, "cancel")
-    assert not codes(world.send(ALICE, CancelAll(None)))
-    assert world.paused == ["feature proven"]
+    assert codes(world.send(ALICE, CancelAll(None))) == [ActionPaused.code]
+    paused = [item.pause for item in world.exchange.pauses.in_force]
+    assert paused == [action_pause(CancelAll, world.traders[ALICE].address)]
+    assert not codes(world.send(BOB, CancelAll(None)))
 
 
 def test_paused_resolutions_stop_the_votes_but_let_no_entry_become_overdue(world):
@@ -73,13 +76,9 @@ def test_anybody_can_pay_the_provers_before_their_first_fees(world):
     assert not codes(world.send(ALICE, Pay(1, 100, PROVERS)))
 
 
-@pytest.mark.parametrize("version", [6, 7])
-def test_the_provers_money_is_not_lost_if_the_vault_stops(monkeypatch, version):
-    monkeypatch.setattr(ProvenWorld, "version", version)
+def test_the_provers_money_is_not_lost_if_the_vault_stops():
     world = ProvenWorld()
     world.run(report=[world.chain.add(PROVERS, 1, 100)])
-    world.begin()
-    world.version = 7
     world.begin()
     assert world.exchange.accounts.known(PROVERS).published[0] == FEES
 
@@ -118,5 +117,6 @@ def test_a_refused_order_costs_no_more_if_many_blocks_wait(world):
     for _ in range(2):
         world.enter(*[world.entry(ALICE, Target.OWN, 0, 1)] * 40)
         invalid = world.order(BOB, Side.BUY, target=Target.WALLET)
+        steps(world, invalid)  # this block also has the work that the entries have left
         costs.append(steps(world, invalid, invalid) - steps(world, invalid))
     assert costs[1] <= costs[0]

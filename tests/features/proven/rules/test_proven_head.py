@@ -23,17 +23,11 @@ SENDERS = [one.evm for one in VALIDATORS]
 
 
 @pytest.fixture
-def old():
-    """Version 7 with a full backlog: the blocks 2 and 3 of eight slots, and one more slot."""
+def world():
+    """A full backlog: the blocks 2 and 3 of eight slots, and one more slot."""
     world = ProvenWorld.opened()
     world.send(ALICE, *(world.payment(ALICE, 0) for _ in range(TERMS.backlog_slots + 1)))
     return world
-
-
-@pytest.fixture
-def world(old):
-    old.version = 8
-    return old
 
 
 def test_a_proof_at_the_head_makes_room_and_nothing_final(world):
@@ -43,13 +37,6 @@ def test_a_proof_at_the_head_makes_room_and_nothing_final(world):
     assert world.ledger.backlog.final == 1
     world.wait(WAITING_S_MAX + 1)
     assert codes(world.place(BOB, Side.BUY)) == WAITS
-
-
-def test_version_7_is_as_without_the_report(old):
-    old.enter(old.entry(BOB, Target.OWN, 0, 1))
-    old.vote(replace(TERMS, backlog_slots=100))
-    assert not old.report(ProvenHeadReport(2)).events
-    assert old.ledger.backlog.proved_slots == 0
 
 
 def test_the_head_is_what_a_quorum_has_reached_and_can_go_back(world):

@@ -29,8 +29,6 @@ KEYS = {account: JubjubKey(bytes([account]) * 32) for account in (ALICE, BOB)}
 class ProvenWorld(StakingWorld):
     """Four validators. The state numbers its two tokens the other way round than the exchange."""
 
-    version = 7
-
     def __init__(self):
         super().__init__()
         self.traders, self.numbers = dict(zip(KEYS, self.outsiders, strict=False)), count(1)

@@ -17,26 +17,14 @@ from outcry.node.tables import feature_tables
 from outcry.storage import Index
 from tests.exchange.world import NETWORK, codes, restored
 from tests.features.proven.api.test_proven_index import RecordedWorld
-from tests.features.proven.rules.world import (
-    ALICE,
-    LOCATION,
-    MARKET,
-    TERMS,
-    UNITS,
-    ProvenWorld,
-    events_of,
-)
+from tests.features.proven.rules.world import ALICE, LOCATION, MARKET, TERMS, UNITS, events_of
 
 SECOND, THIRD = (replace(TERMS, location=replace(LOCATION, state=number)) for number in (2, 3))
 
 
-class World(RecordedWorld):
-    version = 8
-
-
 @pytest.fixture
 def world():
-    return World.opened()
+    return RecordedWorld.opened()
 
 
 def close(world):
@@ -63,14 +51,6 @@ def test_a_successor_needs_a_closed_state_without_pending_blocks(world):
     world.vote(SECOND)
     assert (world.ledger.terms, world.ledger.owners, world.ledger.waiting(0)) == (SECOND, {}, "")
     assert [one.terms for one in earlier_states(restored(world.exchange))] == [TERMS]
-
-
-def test_version_7_neither_abandons_a_state_nor_adopts_a_successor():
-    world = ProvenWorld.opened()
-    world.report(ProvenDivergenceReport(LOCATION, 1))
-    assert not world.ledger.has_ended
-    close(world)
-    assert is_refused(world, SECOND)
 
 
 def test_no_closed_state_returns_even_after_a_successor_without_accounts(world):
