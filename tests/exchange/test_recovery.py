@@ -27,6 +27,7 @@ from outcry.exchange.types.actions import (
     Conditional,
     Lifetime,
     Participate,
+    Pay,
     PlaceUntil,
     Together,
     Transfer,
@@ -51,6 +52,7 @@ from tests.exchange.staking.staking_world import StakingWorld
 from tests.exchange.world import BASE, QUOTE, Trader, buy, codes, restored, sell
 
 TRANSFER = Transfer(QUOTE, 5, 1)
+PAYMENT = Pay(QUOTE, 5, Trader(101).address)  # unlike a transfer, it is no exit
 FATAL_PRICE = 666
 SECOND = 1  # the other market
 RULES = {
@@ -120,8 +122,8 @@ def test_repeating_the_trigger_costs_no_second_recovery(monkeypatch):
     network = Network()
     plant(monkeypatch, Transfers, "act")
     for trader in (network.alice, network.alice, network.bob):
-        assert codes(network.run(trader.envelope(TRANSFER))) == ["E277"]
-    assert codes(network.run(report=[network.chain.act(network.bob.address, TRANSFER)])) == ["E277"]
+        assert codes(network.run(trader.envelope(PAYMENT))) == ["E277"]
+    assert codes(network.run(report=[network.chain.act(network.bob.address, PAYMENT)])) == ["E277"]
     assert network.recoveries == 1
 
 
@@ -176,8 +178,8 @@ def test_two_failures_in_one_block_get_a_pause_each(monkeypatch):
     network = Network()
     plant(monkeypatch, Transfers, "act")
     fatal = buy(FATAL_PRICE, 1, market=SECOND)
-    network.run(network.alice.envelope(TRANSFER), network.bob.envelope(fatal))
-    assert (network.paused, network.recoveries) == (["market BASE-QUOTE2", "action Transfer"], 1)
+    network.run(network.alice.envelope(PAYMENT), network.bob.envelope(fatal))
+    assert (network.paused, network.recoveries) == (["action Pay", "market BASE-QUOTE2"], 1)
 
 
 def test_scheduled_work_that_raises_pauses_its_feature(monkeypatch):
@@ -209,8 +211,8 @@ def test_money_out_of_nowhere_shows_at_the_end_and_pauses_the_action_that_made_i
     monkeypatch.setattr(
         Transfers, "act", lambda transfers, asked: transfers.context.money.give(asked.account, 0, 1)
     )
-    network.run(network.bob.envelope(buy(5, 1)), network.alice.envelope(TRANSFER))
-    assert network.paused == ["action Transfer"]
+    network.run(network.bob.envelope(buy(5, 1)), network.alice.envelope(PAYMENT))
+    assert network.paused == ["action Pay"]
 
 
 @pytest.mark.long
