@@ -11,8 +11,8 @@ from outcry.exchange.hooks import SCHEDULED, has_hook
 from outcry.exchange.loops import steps
 from outcry.exchange.money.deposits import Deposits
 from outcry.exchange.money.fees import Fees
+from outcry.exchange.money.light_rollups import UNFINALIZED_ITEMS_MAX
 from outcry.exchange.money.owners import Owners
-from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.orders import parents
@@ -308,6 +308,15 @@ class Complete(LoanWorld, Recovering):
         )
 
 
+def test_an_upgrade_ends_every_pause(monkeypatch):
+    network = Network()
+    plant(monkeypatch, Expiries, "begin_block")
+    network.run()
+    assert network.paused == ["feature expiries"]
+    network.exchange.pauses.end_due(is_new_version=True, is_new_epoch=False)
+    assert network.paused == []
+
+
 def test_a_resolution_ends_a_pause_with_the_next_epoch(monkeypatch):
     network = Governed()
     with monkeypatch.context() as patch:
@@ -353,7 +362,7 @@ def test_withdrawals_reach_the_vault_while_the_inbox_is_paused(monkeypatch):
     network = Network()
     plant(monkeypatch, Deposits, "credit")
     network.run(report=[network.chain.add(network.bob.address, QUOTE, 7)])
-    for number in range(1, 2 * UNSETTLED_ITEMS_MAX):
+    for number in range(1, 2 * UNFINALIZED_ITEMS_MAX):
         seen = Observation(7, bytes(32), 0, bytes(32), [], network.exchange.rollups.number)
         withdrawal = network.bob.envelope(Withdraw(QUOTE, 1_000, network.bob.address))
         block = replace(next_block(network), time_ms=number * 10**7, transactions=(withdrawal,))
