@@ -106,7 +106,7 @@ def status_of(fault: RemoteFault) -> int:
         return fault.status
     if isinstance(fault, ChainFault):  # the EVM chain did not do its part
         return 503
-    return _BY_CODE.get(fault.code, getattr(fault, "http_status", _MALFORMED))
+    return _BY_CODE.get(fault.code, fault.http_status or _MALFORMED)
 
 
 def refusal_of(fault: RemoteFault) -> Refusal:

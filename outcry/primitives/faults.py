@@ -20,11 +20,14 @@ class Fault(Exception):
 
     code: str = "E000"
     advice: str = ""
+    http_status: int = 0  # if a route raises it, and the API has no status for its code
 
-    def __init_subclass__(cls, code: str = "", **options: object) -> None:
-        super().__init_subclass__(**options)
+    def __init_subclass__(cls, code: str = "", http_status: int = 0) -> None:
+        super().__init_subclass__()
         if code:
             cls.code = code
+        if http_status:
+            cls.http_status = http_status
 
     @property
     def sentence(self) -> str:

@@ -3,11 +3,10 @@
 from outcry.exchange.types.faults import ActionFault
 
 
-class UnknownFeed(ActionFault, code="E314"):
+class UnknownFeed(ActionFault, code="E314", http_status=404):
     """There is no such feed, or it has ended and left the state."""
 
     advice = "choose one that outcry feed list shows"
-    http_status = 404
 
 
 class AverageRefused(ActionFault, code="E315"):

@@ -3,11 +3,10 @@
 from outcry.exchange.types.faults import ActionFault
 
 
-class UnknownOutcome(ActionFault, code="E379"):
+class UnknownOutcome(ActionFault, code="E379", http_status=404):
     """There is no such outcome market, or it has paid out and left the state."""
 
     advice = "choose one that outcry outcome list shows"
-    http_status = 404
 
 
 class OutcomeClosed(ActionFault, code="E380"):
@@ -22,11 +21,10 @@ class OutcomeRefused(ActionFault, code="E381"):
     advice = "correct what the message names: see docs/feeds/outcomes.md"
 
 
-class OutcomesOff(ActionFault, code="E382"):
+class OutcomesOff(ActionFault, code="E382", http_status=409):
     """The network has no outcome markets, or its operators have switched them off."""
 
     advice = "sell the contracts that you hold, or wait for their results"
-    http_status = 409
 
 
 class ContractsShort(ActionFault, code="E383"):
