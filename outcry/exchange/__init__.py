@@ -53,6 +53,5 @@ if TYPE_CHECKING:  # traders need its types, and not the engine
     from outcry.exchange.views import ParentView as ParentView
     from outcry.exchange.views import RoomView as RoomView
     from outcry.exchange.views import WaitingView as WaitingView
-    from outcry.features.staking.rules.stakes import StakingStatistics as StakingStatistics
 else:
     __getattr__, __dir__ = lazy_exports.as_imported(__name__)

@@ -13,7 +13,6 @@ from outcry.primitives.text.human_text import harmless
 if TYPE_CHECKING:
     from outcry.client import OrderView, StatisticsView, Trader, Viewer
     from outcry.exchange.types.actions import Lifetime
-    from outcry.features.perpetuals.types.responses import PreviewView
 
 
 ALERTS_ITEMS_MAX: Final = 20  # prices to watch; then the first is forgotten
@@ -117,9 +116,7 @@ class TradingPanel:
         Errors: those of `Viewer.account` and `Trader.preview`.
         """
         if self._grid.is_perpetual:
-            return self._margin(
-                await trader.perpetuals.preview(trader.order(self.market, side, size, price))
-            )
+            return await self._margin(trader, side, size, price)
         is_buying = side == "buy"
         if is_buying and price is None:
             return ""
@@ -135,7 +132,8 @@ class TradingPanel:
         grid = self._grid
         return grid.size_text(grid.size(size)), price and grid.price_text(grid.price(price))
 
-    def _margin(self, preview: "PreviewView") -> str:
+    async def _margin(self, trader: "Trader", side: str, size: str, price: str | None) -> str:
+        preview = await trader.perpetuals.preview(trader.order(self.market, side, size, price))
         grid, after = self._grid, preview.after
         description = f"; takes {grid.money_text(preview.needed)} of margin"
         for held in after.positions:
