@@ -52,7 +52,7 @@ from typing import TYPE_CHECKING, Annotated, Literal, TypeVar
 import msgspec
 
 from outcry.consensus import Timing
-from outcry.features.parts.service import ServicePart
+from outcry.features.parts.data import DataPart
 from outcry.node.faults import ConfigInvalid
 from outcry.primitives.runtime.hosts import IpNetwork
 from outcry.primitives.text.mismatch import mismatch
@@ -315,7 +315,7 @@ class _CoreSections(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 def _feature_sections() -> Iterator[tuple[str, type, object]]:
     """The name, type and default of each section that a feature declares."""
-    for name, kind in ServicePart.gather(lambda part: part.settings):
+    for name, kind in DataPart.gather(lambda part: part.settings):
         if not kind.__struct_config__.forbid_unknown_fields:
             raise TypeError(f"give {kind.__name__} forbid_unknown_fields=True, to refuse typos")
         yield name, kind, kind()

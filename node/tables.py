@@ -3,7 +3,7 @@
 from functools import cache
 from typing import Any
 
-from outcry.features.parts.service import ServicePart
+from outcry.features.parts.data import DataPart
 from outcry.node.accounting.tables import FEE_TOTALS, POSTINGS
 from outcry.storage import Table
 
@@ -11,4 +11,4 @@ from outcry.storage import Table
 @cache
 def feature_tables() -> tuple[Table[Any], ...]:
     """Return the tables of all features and of ledgers, for `Index.open`."""
-    return (*ServicePart.gather(lambda part: part.tables), POSTINGS, FEE_TOTALS)
+    return (*DataPart.gather(lambda part: part.tables), POSTINGS, FEE_TOTALS)

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache
 from typing import TYPE_CHECKING, Any, TypeAlias
 
-from outcry.features.parts.service import ServicePart
+from outcry.features.parts.data import DataPart
 
 if TYPE_CHECKING:
     from outcry.exchange import Event, Exchange
@@ -55,4 +55,4 @@ class LedgerSource:
 @cache
 def ledger_sources() -> Sequence[LedgerSource]:
     """Return the ledger sources of all features."""
-    return ServicePart.gather(lambda part: part.ledger_sources)
+    return DataPart.gather(lambda part: part.ledger_sources)

@@ -16,7 +16,7 @@ from starlette.routing import WebSocketRoute
 from starlette.types import Receive, Scope, Send
 
 from outcry.answers.queries import Nothing
-from outcry.features.parts.service import ServicePart
+from outcry.features.parts.api import ApiPart
 from outcry.node.api.allowance import Allowance
 from outcry.node.api.channels.registry import make_channels
 from outcry.node.api.graphql.service import GRAPHQL_ROUTE, GraphQL
@@ -103,7 +103,7 @@ ROUTES: Final[tuple[Route, ...]] = (
     *SETTLEMENT_ROUTES,
     *CHAT_ROUTES,
     *FILE_ROUTES,
-    *ServicePart.gather(lambda part: part.routes),
+    *ApiPart.gather(lambda part: part.routes),
 )
 DOCUMENT: Final = openapi_document(ROUTES)
 

@@ -20,7 +20,7 @@ from outcry.answers.texts import Hex20, Number
 from outcry.chat import ChatService
 from outcry.exchange import Exchange
 from outcry.exchange.types.actions import PRICE_TICKS_MAX
-from outcry.features.parts.service import ServicePart
+from outcry.features.parts.api import ApiPart
 from outcry.node.api.channels.topic_kind import TopicKind
 from outcry.node.faults import BadRequest
 from outcry.primitives.codec import UNDECODABLE
@@ -54,7 +54,7 @@ TOPICS: Final[Mapping[str, TopicKind]] = {
     "chat": TopicKind(("room",)),
     "private": TopicKind(("room",)),
     "blocks": TopicKind(()),
-    **dict(ServicePart.gather(lambda part: part.topics)),
+    **dict(ApiPart.gather(lambda part: part.topics)),
 }
 """The kind of each channel's topics."""
 

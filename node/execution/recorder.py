@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from functools import cache
 
 from outcry.exchange import Event, Exchange
-from outcry.features.parts.service import ServicePart
+from outcry.features.parts.data import DataPart
 from outcry.node.execution.history import Events
 from outcry.storage import ChainRecord
 
@@ -44,4 +44,4 @@ def begins_period(exchange: Exchange, period_ms: int) -> bool:
 @cache
 def recorders() -> Sequence[Recorder]:
     """The recorders of all features."""
-    return ServicePart.gather(lambda part: part.recorders)
+    return DataPart.gather(lambda part: part.recorders)

@@ -16,7 +16,7 @@ from outcry.exchange import Exchange
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.outflow import OutflowLimits
 from outcry.exchange.orders.offers import PrivateOffer
-from outcry.features.parts.service import ServicePart
+from outcry.features.parts.data import DataPart
 from outcry.storage import Index
 
 if TYPE_CHECKING:
@@ -84,7 +84,7 @@ class HoldingSource:
 @cache
 def holding_sources() -> list[HoldingSource]:
     """Return the sources of all features."""
-    return ServicePart.gather(lambda part: part.holding_sources)
+    return DataPart.gather(lambda part: part.holding_sources)
 
 
 def addresses_of(exchange: Exchange, address: bytes) -> dict[bytes, int]:

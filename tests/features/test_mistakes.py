@@ -9,7 +9,7 @@ from outcry.client.namespace import TraderNamespace
 from outcry.exchange.types.actions import Action
 from outcry.features.notes.service import settings
 from outcry.features.parts import Declaration
-from outcry.features.parts.service import ServicePart
+from outcry.features.parts.api import ApiPart
 from outcry.features.rooms.service import service as rooms
 from outcry.node import config
 from outcry.node.api.channels import registry
@@ -23,12 +23,12 @@ def test_an_action_of_no_version_is_not_blamed_on_the_input():
 
 def test_a_feature_has_one_part_of_each_kind():
     with pytest.raises(TypeError, match="merge them"):
-        Declaration(ServicePart(), ServicePart())
+        Declaration(ApiPart(), ApiPart())
 
 
 def test_a_misspelt_field_is_refused():
     with pytest.raises(TypeError, match="rotues"):
-        ServicePart(rotues=list)
+        ApiPart(rotues=list)
 
 
 def test_a_declared_name_must_exist(monkeypatch):

@@ -3,10 +3,11 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.cli import CliPart, Command, Heading
 from outcry.features.parts.client import ClientPart
+from outcry.features.parts.data import DataPart
 from outcry.features.parts.rules import RulesPart
-from outcry.features.parts.service import ServicePart
 from outcry.primitives.lazy_imports import import_on_demand
 
 if TYPE_CHECKING:
@@ -17,11 +18,8 @@ else:
 
 FEATURE = Declaration(
     RulesPart(classes=lambda: [rules.Mottos]),
-    ServicePart(
-        tables=lambda: tables.TABLES,
-        recorders=lambda: [recorder.MottoRecorder()],
-        routes=lambda: routes.ROUTES,
-    ),
+    DataPart(tables=lambda: tables.TABLES, recorders=lambda: [recorder.MottoRecorder()]),
+    ApiPart(routes=lambda: routes.ROUTES),
     ClientPart(viewer=lambda: client.MottosViewer, trader=lambda: client.MottosTrader),
     CliPart(commands=[Command("motto", Heading.CHAT, lambda: cli.app, through_vault=True)]),
 )

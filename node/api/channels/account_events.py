@@ -21,7 +21,7 @@ from outcry.exchange.types import events as happened
 from outcry.exchange.types.actions import Lifetime
 from outcry.exchange.types.events import Event
 from outcry.exchange.views import armed_view
-from outcry.features.parts.service import ServicePart
+from outcry.features.parts.api import ApiPart
 from outcry.node.api.channels.event_table import (
     Entry,
     Names,
@@ -226,5 +226,5 @@ _ENTRIES: Final[list[Entry]] = [
 def table() -> dict[type, Notifier]:
     """The entries of the core and of all features. Errors: TypeError if a kind of event has
     none."""
-    entries = [*_ENTRIES, *ServicePart.gather(lambda part: part.account_events)]
+    entries = [*_ENTRIES, *ApiPart.gather(lambda part: part.account_events)]
     return complete(entries, Event.__subclasses__())

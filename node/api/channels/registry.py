@@ -1,6 +1,6 @@
 """All channels of the stream: those of the core, and those that features declare."""
 
-from outcry.features.parts.service import ServicePart
+from outcry.features.parts.api import ApiPart
 from outcry.node.api.channels import account_events
 from outcry.node.api.channels.account import AccountChannel
 from outcry.node.api.channels.blocks import BlocksChannel
@@ -27,7 +27,7 @@ def make_channels(services: Services) -> dict[str, Channel]:
         "chat": ChatChannel(services),
         "private": PrivateChannel(services),
         "blocks": BlocksChannel(services),
-        **{name: make(services) for name, make in ServicePart.gather(lambda part: part.channels)},
+        **{name: make(services) for name, make in ApiPart.gather(lambda part: part.channels)},
     }
     if unpaired := channels.keys() ^ TOPICS.keys():
         raise TypeError(f"declare {', '.join(sorted(unpaired))} in both `channels` and `topics`")

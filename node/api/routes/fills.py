@@ -11,7 +11,7 @@ from typing import Any, Final, NamedTuple, Protocol, TypeVar
 from msgspec.structs import asdict
 
 from outcry.answers.activity import AccountFillView
-from outcry.features.parts.service import ServicePart
+from outcry.features.parts.api import ApiPart
 from outcry.node.api.routes.accounts import own_trade_view
 from outcry.node.api.routes.offers import private_trade
 from outcry.node.api.texts import hexed
@@ -41,7 +41,7 @@ class FillSource(Protocol):
 
 @cache
 def _fill_sources() -> Sequence[FillSource]:
-    return ServicePart.gather(lambda part: part.fill_sources)
+    return ApiPart.gather(lambda part: part.fill_sources)
 
 
 class _Found(NamedTuple):

@@ -3,10 +3,11 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.cli import CliPart, Command, Heading
 from outcry.features.parts.client import ClientPart
+from outcry.features.parts.data import DataPart
 from outcry.features.parts.rules import RulesPart
-from outcry.features.parts.service import ServicePart
 from outcry.features.parts.types import TypesPart
 from outcry.primitives.lazy_imports import import_on_demand
 
@@ -36,13 +37,13 @@ FEATURE = Declaration(
             safeguards.SeparateLaterTokens,
         ]
     ),
-    ServicePart(
+    DataPart(
         tables=lambda: tables.TABLES,
         recorders=lambda: [history.LiquidityRecorder(), statistics.VolumeRecorder()],
-        routes=lambda: routes.ROUTES,
         holding_sources=lambda: [holdings.PoolHoldings()],
         ledger_sources=lambda: [ledger.LiquiditySource()],
     ),
+    ApiPart(routes=lambda: routes.ROUTES),
     ClientPart(
         namespace="liquidity",
         viewer=lambda: client.AmmViewer,

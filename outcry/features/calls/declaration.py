@@ -3,6 +3,8 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
+from outcry.features.parts.data import DataPart
 from outcry.features.parts.service import ServicePart
 from outcry.primitives.lazy_imports import import_on_demand
 
@@ -12,9 +14,7 @@ else:
     import_on_demand(__name__)
 
 FEATURE = Declaration(
-    ServicePart(
-        settings=lambda: [("calls", settings.CallsSection)],
-        services=lambda: [servers.CallServers],
-        routes=lambda: servers.ROUTES,
-    ),
+    DataPart(settings=lambda: [("calls", settings.CallsSection)]),
+    ServicePart(services=lambda: [servers.CallServers]),
+    ApiPart(routes=lambda: servers.ROUTES),
 )

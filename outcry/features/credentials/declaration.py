@@ -3,6 +3,7 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.cli import CliPart, Command, Heading
 from outcry.features.parts.client import ClientPart
 from outcry.features.parts.rules import RulesPart
@@ -18,7 +19,8 @@ else:
 
 FEATURE = Declaration(
     RulesPart(classes=lambda: [rules.Credentials, rules.Restrictions]),
-    ServicePart(services=lambda: [service.CredentialsService], routes=lambda: routes.ROUTES),
+    ServicePart(services=lambda: [service.CredentialsService]),
+    ApiPart(routes=lambda: routes.ROUTES),
     ClientPart(viewer=lambda: client.CredentialsViewer, trader=lambda: client.CredentialsTrader),
     CliPart(
         commands=[

@@ -3,8 +3,10 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.cli import CliPart, Command, Heading
 from outcry.features.parts.client import ClientPart
+from outcry.features.parts.data import DataPart
 from outcry.features.parts.rules import RulesPart
 from outcry.features.parts.service import ServicePart
 from outcry.primitives.lazy_imports import import_on_demand
@@ -38,14 +40,14 @@ FEATURE = Declaration(
     RulesPart(
         classes=lambda: [rules.Locks, rules.Crosschain, locks.LocksAwaitRollups, limits.LockLimits]
     ),
-    ServicePart(
+    DataPart(
         tables=lambda: tables.TABLES,
-        services=lambda: [service.CrosschainService],
         recorders=lambda: [history.LockRecorder()],
-        routes=lambda: routes.ROUTES,
         holding_sources=lambda: [holdings.LockHoldings()],
         ledger_sources=lambda: [ledger.SwapSource()],
     ),
+    ServicePart(services=lambda: [service.CrosschainService]),
+    ApiPart(routes=lambda: routes.ROUTES),
     ClientPart(
         viewer=lambda: client.CrosschainViewer,
         trader=lambda: client.CrosschainTrader,

@@ -3,8 +3,10 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.cli import CliPart, Command, Heading
 from outcry.features.parts.client import ClientPart
+from outcry.features.parts.data import DataPart
 from outcry.features.parts.rules import RulesPart
 from outcry.features.parts.service import ServicePart
 from outcry.primitives.lazy_imports import import_on_demand
@@ -18,13 +20,13 @@ else:
 
 FEATURE = Declaration(
     RulesPart(classes=lambda: [rules.Feeds]),
-    ServicePart(
+    DataPart(
         settings=lambda: [("feeds", settings.FeedsSection)],
         tables=lambda: tables.TABLES,
-        services=lambda: [proofs.FeedProofs, reporting.FeedReporter],
         recorders=lambda: [history.FeedRecorder()],
-        routes=lambda: routes.ROUTES,
     ),
+    ServicePart(services=lambda: [proofs.FeedProofs, reporting.FeedReporter]),
+    ApiPart(routes=lambda: routes.ROUTES),
     ClientPart(viewer=lambda: client.FeedsViewer, trader=lambda: client.FeedsTrader),
     CliPart(
         commands=[Command("feed", Heading.REPORTS, lambda: group.app)],

@@ -3,8 +3,10 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.cli import CliPart, Command, Heading
 from outcry.features.parts.client import ClientPart
+from outcry.features.parts.data import DataPart
 from outcry.features.parts.rules import RulesPart
 from outcry.features.parts.service import ServicePart
 from outcry.primitives.lazy_imports import import_on_demand
@@ -42,14 +44,14 @@ FEATURE = Declaration(
             queues.FirmTickets,
         ]
     ),
-    ServicePart(
+    DataPart(
         tables=lambda: tables.TABLES,
-        services=lambda: [monitor.FundMonitor],
         recorders=lambda: [history.ExpiredTicketRecorder(), payments.TicketPaymentRecorder()],
-        routes=lambda: routes.ROUTES,
         holding_sources=lambda: [holdings.FundHoldings()],
         ledger_sources=lambda: [ledger.FundSource()],
     ),
+    ServicePart(services=lambda: [monitor.FundMonitor]),
+    ApiPart(routes=lambda: routes.ROUTES),
     ClientPart(
         viewer=lambda: client.FundsViewer,
         trader=lambda: client.FundsTrader,

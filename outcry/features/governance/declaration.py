@@ -3,6 +3,7 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.cli import CliPart
 from outcry.features.parts.client import ClientPart
 from outcry.features.parts.rules import RulesPart
@@ -20,7 +21,8 @@ else:
 FEATURE = Declaration(
     TypesPart(room_prefixes=lambda: [discussions.ROOM_PREFIX]),
     RulesPart(classes=lambda: [rules.Governance]),
-    ServicePart(services=lambda: [service.GovernanceService], routes=lambda: service.ROUTES),
+    ServicePart(services=lambda: [service.GovernanceService]),
+    ApiPart(routes=lambda: service.ROUTES),
     ClientPart(viewer=lambda: client.GovernanceViewer, trader=lambda: client.GovernanceTrader),
     CliPart(vote_commands=lambda: [votes.app], market_remarks=lambda: [notices.pending_changes]),
 )

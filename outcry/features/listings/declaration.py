@@ -5,8 +5,8 @@ from typing import TYPE_CHECKING
 from outcry.features.parts import Declaration
 from outcry.features.parts.cli import CliPart
 from outcry.features.parts.client import ClientPart
+from outcry.features.parts.data import DataPart
 from outcry.features.parts.rules import RulesPart
-from outcry.features.parts.service import ServicePart
 from outcry.primitives.lazy_imports import import_on_demand
 
 if TYPE_CHECKING:
@@ -17,7 +17,7 @@ else:
 
 FEATURE = Declaration(
     RulesPart(classes=lambda: [rules.Listings]),
-    ServicePart(holding_sources=lambda: [service.ListingHoldings()]),
+    DataPart(holding_sources=lambda: [service.ListingHoldings()]),
     ClientPart(trader=lambda: client.ListingsTrader),
     CliPart(market_commands=lambda: [markets.app]),
     requires=["names", "staking"],

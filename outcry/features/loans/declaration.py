@@ -3,8 +3,10 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.cli import CliPart, Command, Heading
 from outcry.features.parts.client import ClientPart
+from outcry.features.parts.data import DataPart
 from outcry.features.parts.rules import RulesPart
 from outcry.features.parts.service import ServicePart
 from outcry.primitives.lazy_imports import import_on_demand
@@ -31,12 +33,12 @@ FEATURE = Declaration(
             deals.LastMinuteInterest,
         ]
     ),
-    ServicePart(
-        services=lambda: [service.LoansService],
-        routes=lambda: routes.ROUTES,
+    DataPart(
         holding_sources=lambda: [holdings.BidHoldings()],
         ledger_sources=lambda: [ledger.LiquidationSource()],
     ),
+    ServicePart(services=lambda: [service.LoansService]),
+    ApiPart(routes=lambda: routes.ROUTES),
     ClientPart(
         viewer=lambda: client.LoansViewer,
         trader=lambda: client.LoansTrader,

@@ -3,8 +3,9 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.client import ClientPart
-from outcry.features.parts.service import ServicePart
+from outcry.features.parts.data import DataPart
 from outcry.primitives.lazy_imports import import_on_demand
 
 if TYPE_CHECKING:
@@ -14,10 +15,7 @@ else:
     import_on_demand(__name__)
 
 FEATURE = Declaration(
-    ServicePart(
-        tables=lambda: tables.TABLES,
-        recorders=lambda: [fee_totals.OpeningFeesRecorder()],
-        routes=lambda: routes.ROUTES,
-    ),
+    DataPart(tables=lambda: tables.TABLES, recorders=lambda: [fee_totals.OpeningFeesRecorder()]),
+    ApiPart(routes=lambda: routes.ROUTES),
     ClientPart(viewer=lambda: client.MarketdataViewer),
 )

@@ -3,8 +3,10 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.cli import CliPart, Command, Heading
 from outcry.features.parts.client import ClientPart
+from outcry.features.parts.data import DataPart
 from outcry.features.parts.rules import RulesPart
 from outcry.features.parts.service import ServicePart
 from outcry.features.parts.types import TypesPart
@@ -28,12 +30,12 @@ FEATURE = Declaration(
         room_prefixes=lambda: [types_discussions.ROOM_PREFIX],
     ),
     RulesPart(classes=lambda: [rules.Marketplace, featured.Placements, safeguards.ShopSafeguards]),
-    ServicePart(
-        services=lambda: [service.CatalogService, service_discussions.Discussions],
-        routes=lambda: routes.ROUTES,
+    DataPart(
         holding_sources=lambda: [holdings.ShopHoldings()],
         ledger_sources=lambda: [ledger.EscrowSource()],
     ),
+    ServicePart(services=lambda: [service.CatalogService, service_discussions.Discussions]),
+    ApiPart(routes=lambda: routes.ROUTES),
     ClientPart(
         viewer=lambda: client.MarketplaceViewer,
         trader=lambda: client.MarketplaceTrader,

@@ -3,6 +3,7 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.client import ClientPart
 from outcry.features.parts.rules import RulesPart
 from outcry.features.parts.service import ServicePart
@@ -16,10 +17,8 @@ else:
 
 FEATURE = Declaration(
     RulesPart(classes=lambda: [rules.Moderation, rules.LeaseDeclines]),
-    ServicePart(
-        services=lambda: [screening.ListingScreen, declining.Declining],
-        routes=lambda: routes.ROUTES,
-    ),
+    ServicePart(services=lambda: [screening.ListingScreen, declining.Declining]),
+    ApiPart(routes=lambda: routes.ROUTES),
     ClientPart(viewer=lambda: client.ModerationViewer, trader=lambda: client.ModerationTrader),
     requires=["leases", "marketplace"],
 )

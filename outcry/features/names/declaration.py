@@ -3,9 +3,9 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.client import ClientPart
 from outcry.features.parts.rules import RulesPart
-from outcry.features.parts.service import ServicePart
 from outcry.primitives.lazy_imports import import_on_demand
 
 if TYPE_CHECKING:
@@ -16,6 +16,6 @@ else:
 
 FEATURE = Declaration(
     RulesPart(classes=lambda: [rules.Names]),
-    ServicePart(routes=lambda: api.ROUTES, account_events=lambda: api.ACCOUNT_EVENTS),
+    ApiPart(routes=lambda: api.ROUTES, account_events=lambda: api.ACCOUNT_EVENTS),
     ClientPart(viewer=lambda: client.NamesViewer, trader=lambda: client.NamesTrader),
 )

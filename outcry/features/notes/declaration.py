@@ -3,8 +3,10 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.cli import CliPart, Command, Heading
 from outcry.features.parts.client import ClientPart
+from outcry.features.parts.data import DataPart
 from outcry.features.parts.rules import RulesPart
 from outcry.features.parts.service import ServicePart
 from outcry.primitives.lazy_imports import import_on_demand
@@ -20,13 +22,12 @@ else:
 
 FEATURE = Declaration(
     RulesPart(classes=lambda: [rules.Notes, long_log.LongLog, key_lease.KeyLease]),
-    ServicePart(
+    DataPart(
         settings=lambda: [("pool", settings.PoolSection)],
-        services=lambda: [service.Pool],
-        routes=lambda: routes.ROUTES,
-        account_events=lambda: account_events.ACCOUNT_EVENTS,
         ledger_sources=lambda: [ledger.ShieldingSource()],
     ),
+    ServicePart(services=lambda: [service.Pool]),
+    ApiPart(routes=lambda: routes.ROUTES, account_events=lambda: account_events.ACCOUNT_EVENTS),
     ClientPart(
         viewer=lambda: client.NotesViewer,
         trader=lambda: client.NotesTrader,

@@ -3,8 +3,10 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.cli import CliPart, Command, Heading
 from outcry.features.parts.client import ClientPart
+from outcry.features.parts.data import DataPart
 from outcry.features.parts.rules import RulesPart
 from outcry.features.parts.service import ServicePart
 from outcry.features.parts.types import TypesPart
@@ -27,14 +29,14 @@ FEATURE = Declaration(
         room_prefixes=lambda: [discussions.ROOM_PREFIX],
     ),
     RulesPart(classes=lambda: [rules.Outcomes]),
-    ServicePart(
+    DataPart(
         tables=lambda: tables.TABLES,
-        services=lambda: [rooms.OutcomeRooms],
         recorders=lambda: [history.OutcomeRecorder()],
-        routes=lambda: routes.ROUTES,
         holding_sources=lambda: [holdings.OutcomeHoldings()],
         ledger_sources=lambda: [ledger.OutcomeSource()],
     ),
+    ServicePart(services=lambda: [rooms.OutcomeRooms]),
+    ApiPart(routes=lambda: routes.ROUTES),
     ClientPart(
         viewer=lambda: client.OutcomesViewer,
         trader=lambda: client.OutcomesTrader,

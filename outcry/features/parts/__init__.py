@@ -1,16 +1,16 @@
-"""What a feature can declare: one part for each layer of the core.
+"""What a feature can declare: a part for each area of the core that it extends.
 
     FEATURE = Declaration(                                  # in features/loans/declaration.py
         RulesPart(classes=lambda: [rules.Loans]),
-        ServicePart(routes=lambda: routes.ROUTES),
+        ApiPart(routes=lambda: routes.ROUTES),
         requires=["notes"],
     )
 
-    ServicePart.gather(lambda part: part.routes)            # in the node: those of all features
+    ApiPart.gather(lambda part: part.routes)                # in the node: those of all features
 
 A declaration gives its items as functions, and imports the modules behind them on demand (see
 `primitives.lazy_imports`). So each program loads only what it asks for, and a trader loads no node.
-Each kind of part has a module of its own, which names only the types of its layer.
+Each kind of part has a module of its own, which names only the types of its area.
 """
 
 from collections.abc import Callable, Iterable, Sequence
@@ -31,7 +31,7 @@ def nothing() -> tuple[()]:
 
 
 class Part:
-    """What a feature adds to one layer."""
+    """What a feature adds to one area of the core."""
 
     @classmethod
     def declared(cls) -> dict[FeatureName, Self]:

@@ -3,8 +3,10 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.cli import CliPart, Command, Heading
 from outcry.features.parts.client import ClientPart
+from outcry.features.parts.data import DataPart
 from outcry.features.parts.rules import RulesPart
 from outcry.features.parts.service import ServicePart
 from outcry.primitives.lazy_imports import import_on_demand
@@ -43,23 +45,25 @@ FEATURE = Declaration(
             safeguards.OpenInterestLimits,
         ]
     ),
-    ServicePart(
+    DataPart(
         settings=lambda: [("oracle", settings.OracleSection)],
         tables=lambda: tables.TABLES,
-        services=lambda: [service.PerpetualsService],
         recorders=lambda: [
             margin_history.MarginRecorder(),
             margin_history.BackstopRecorder(),
             index_prices.IndexPriceRecorder(),
             index_prices.PriceRecorder(),
         ],
+        holding_sources=lambda: [holdings.MarginHoldings()],
+        ledger_sources=lambda: [ledger.MarginSource()],
+    ),
+    ServicePart(services=lambda: [service.PerpetualsService]),
+    ApiPart(
         routes=lambda: routes.ROUTES,
         topics=lambda: topics.TOPICS,
         channels=lambda: channels.CHANNELS,
         account_events=lambda: account_events.ACCOUNT_EVENTS,
         fill_sources=lambda: [fills.PositionFills()],
-        holding_sources=lambda: [holdings.MarginHoldings()],
-        ledger_sources=lambda: [ledger.MarginSource()],
     ),
     ClientPart(
         viewer=lambda: client.PerpetualsViewer,

@@ -3,8 +3,10 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.cli import CliPart
 from outcry.features.parts.client import ClientPart
+from outcry.features.parts.data import DataPart
 from outcry.features.parts.rules import RulesPart
 from outcry.features.parts.service import ServicePart
 from outcry.primitives.lazy_imports import import_on_demand
@@ -36,14 +38,14 @@ FEATURE = Declaration(
             paid_volumes.PaidVolumes,
         ]
     ),
-    ServicePart(
+    DataPart(
         settings=lambda: [("downloads", settings.DownloadsSection)],
         tables=lambda: tables.TABLES,
-        services=lambda: [premium.PremiumChat, downloads.DownloadMeter],
         recorders=lambda: [payments.PaymentsRecorder()],
-        routes=lambda: routes.ROUTES,
         ledger_sources=lambda: [ledger.ServiceSource()],
     ),
+    ServicePart(services=lambda: [premium.PremiumChat, downloads.DownloadMeter]),
+    ApiPart(routes=lambda: routes.ROUTES),
     ClientPart(viewer=lambda: client.PricingViewer, trader=lambda: client.PricingTrader),
     CliPart(fees_commands=lambda: [fees.app]),
     requires=["leases", "perpetuals", "staking"],

@@ -3,8 +3,10 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.cli import CliPart, Command, Heading
 from outcry.features.parts.client import ClientPart
+from outcry.features.parts.data import DataPart
 from outcry.features.parts.rules import RulesPart
 from outcry.features.parts.service import ServicePart
 from outcry.features.parts.types import TypesPart
@@ -41,16 +43,18 @@ FEATURE = Declaration(
             head.ProvenHead,
         ]
     ),
-    ServicePart(
+    DataPart(
         settings=lambda: [("proven", settings.ProvenSection)],
         tables=lambda: tables.TABLES,
-        services=lambda: [service.ProvenDuties],
         recorders=lambda: [recorder.ProvenRecorder()],
+        holding_sources=lambda: [holdings.ProvenHoldings()],
+        ledger_sources=lambda: [ledger.ProvenSource()],
+    ),
+    ServicePart(services=lambda: [service.ProvenDuties]),
+    ApiPart(
         routes=lambda: routes.ROUTES,
         topics=lambda: topics.TOPICS,
         channels=lambda: channels.CHANNELS,
-        holding_sources=lambda: [holdings.ProvenHoldings()],
-        ledger_sources=lambda: [ledger.ProvenSource()],
     ),
     ClientPart(
         viewer=lambda: client.ProvenViewer,

@@ -3,8 +3,10 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.cli import CliPart, Command, Heading
 from outcry.features.parts.client import ClientPart
+from outcry.features.parts.data import DataPart
 from outcry.features.parts.rules import RulesPart
 from outcry.features.parts.service import ServicePart
 from outcry.primitives.lazy_imports import import_on_demand
@@ -18,13 +20,12 @@ else:
 
 FEATURE = Declaration(
     RulesPart(classes=lambda: [rules.Rooms]),
-    ServicePart(
-        services=lambda: [service.RoomsService],
+    DataPart(
         recorders=lambda: [service.RoomsRecorder()],
-        routes=lambda: api.ROUTES,
-        account_events=lambda: api.ACCOUNT_EVENTS,
         holding_sources=lambda: [holdings.RoomHoldings()],
     ),
+    ServicePart(services=lambda: [service.RoomsService]),
+    ApiPart(routes=lambda: api.ROUTES, account_events=lambda: api.ACCOUNT_EVENTS),
     ClientPart(
         viewer=lambda: client.RoomsViewer,
         trader=lambda: client.RoomsTrader,

@@ -3,8 +3,10 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.cli import CliPart, Command, Heading
 from outcry.features.parts.client import ClientPart
+from outcry.features.parts.data import DataPart
 from outcry.features.parts.rules import RulesPart
 from outcry.features.parts.service import ServicePart
 from outcry.primitives.lazy_imports import import_on_demand
@@ -59,13 +61,14 @@ FEATURE = Declaration(
             trees.ValidatorTrees,
         ]
     ),
-    ServicePart(
-        services=lambda: [directory.Validators, service.StakingService, attesting.Attesting],
-        routes=lambda: routes.ROUTES,
-        account_events=lambda: account_events.ACCOUNT_EVENTS,
+    DataPart(
         holding_sources=lambda: [holdings.StakeHoldings(), holdings.DelegationHoldings()],
         ledger_sources=lambda: [ledger.StakeSource()],
     ),
+    ServicePart(
+        services=lambda: [directory.Validators, service.StakingService, attesting.Attesting]
+    ),
+    ApiPart(routes=lambda: routes.ROUTES, account_events=lambda: account_events.ACCOUNT_EVENTS),
     ClientPart(
         namespace="validators",
         viewer=lambda: client.StakingViewer,

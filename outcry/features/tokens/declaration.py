@@ -3,6 +3,7 @@
 from typing import TYPE_CHECKING
 
 from outcry.features.parts import Declaration
+from outcry.features.parts.api import ApiPart
 from outcry.features.parts.cli import CliPart, Command, Heading
 from outcry.features.parts.client import ClientPart
 from outcry.features.parts.rules import RulesPart
@@ -18,7 +19,8 @@ else:
 
 FEATURE = Declaration(
     RulesPart(classes=lambda: [admission.Tokens, perpetuals.PerpetualListings]),
-    ServicePart(services=lambda: [service.TokensService], routes=lambda: routes.ROUTES),
+    ServicePart(services=lambda: [service.TokensService]),
+    ApiPart(routes=lambda: routes.ROUTES),
     ClientPart(viewer=lambda: client.TokensViewer, trader=lambda: client.TokensTrader),
     CliPart(commands=[Command("token", Heading.TRADING, lambda: cli.app)]),
     requires=["listings", "perpetuals"],
