@@ -28,7 +28,8 @@ PAGE = ROOT / "docs" / "reference" / "errors.md"
 TABLE = ROOT / "node" / "api" / "meanings.json"
 INSTALLING = runpy.run_path(str(PACKAGE / "primitives" / "runtime" / "installing.py"))
 
-RESERVED = {"E229", "E232", "E499", "E721", "E810"}  # once in use, so never given out again
+# Once in use, so never given out again:
+RESERVED = {"E077", "E229", "E232", "E295", "E499", "E721", "E810"}
 LOADED_BY = {
     "types": "exchange",
     "lib": "privacy",

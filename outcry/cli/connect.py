@@ -21,7 +21,6 @@ from outcry.cli.options import (
     known_vault,
 )
 from outcry.cli.output import (
-    WARNINGS,
     confirm_limit,
     instant,
     print_json,
@@ -29,7 +28,6 @@ from outcry.cli.output import (
     progress,
     progress_paused,
     say,
-    warn,
 )
 from outcry.cli.wallet.opening import open_wallet, opened_wallet, warn_by_node
 from outcry.cli.wallet.payments import is_paying, note_payments
@@ -212,7 +210,6 @@ async def open_trader(
         vault=known_vault(),
         ask_network=_network_question(),
         on_busy=_print_busy,
-        on_unsafe=_print_unsafe,
         confirm_limit=confirm_limit,
         approve_terms=ask_about_terms if sys.stdin.isatty() else None,
     ) as trader:
@@ -268,11 +265,6 @@ def ask_about_terms(sheet: "TermSheet") -> bool:
             say(f"  {harmless(one.line)}")
         say(f"To compare them with another node's: outcry terms show {sheet.subject} --node URL")
         return typer.confirm("Accept these terms?", abort=True, err=True)
-
-
-def _print_unsafe(warning: str) -> None:
-    if warning not in WARNINGS:  # some commands connect more than once
-        warn([warning])
 
 
 def _print_busy(refused: "RefusedByNode") -> None:

@@ -13,7 +13,7 @@ from outcry.cli.option_groups import App, QueryOptions
 from outcry.cli.output import print_json
 from outcry.cli.remarks import Remark
 from outcry.cli.scores import ppm_percent
-from outcry.primitives.protocol_versions import known_faults
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
@@ -198,8 +198,10 @@ def protocol_line(protocol: "ProtocolView | None") -> str:
     """The protocol version in force, and the next one."""
     if protocol is None:
         return "version 1"  # the first release supports no other
-    unsafe = " (UNSAFE)" if known_faults(protocol.version) or protocol.known_faults else ""
-    line = f"version {protocol.version}{unsafe}; this node supports up to {protocol.newest_known}"
+    outdated = (
+        " (too old to trade with this release)" if protocol.version < PROTOCOL_VERSION else ""
+    )
+    line = f"version {protocol.version}{outdated}; this node supports up to {protocol.newest_known}"
     if protocol.following_epoch:
         when = time.strftime("%Y-%m-%d %H:%M", time.localtime(protocol.following_ms / 1_000))
         line += (

@@ -34,8 +34,7 @@ if TYPE_CHECKING:
     from outcry.exchange.types.actions import Withdraw
 
 _AFTER_INTERRUPTION = (
-    "From version 6 of the protocol on it is safe to repeat the command; to see its state: "
-    "outcry wallet withdrawals"
+    "It is safe to repeat the command; to see its state: outcry wallet withdrawals"
 )
 _TokenArgument = Annotated[
     str | None,
@@ -98,7 +97,7 @@ def withdraw(
 ) -> None:
     """Withdraw tokens to the chain. They are paid out after the next rollup block.
 
-    From version 6 of the protocol on, you can repeat an interrupted command: it withdraws once.
+    You can repeat an interrupted command: it withdraws once.
     It warns you first if the withdrawal will wait; --dry-run only shows that, and the daily limit.
     With --to-chain it shows a solver's quote first, and must run until the money has arrived.
 

@@ -70,6 +70,7 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.client.faults import KeysUnproven as KeysUnproven
     from outcry.client.faults import LimitNeeded as LimitNeeded
     from outcry.client.faults import NetworkMismatch as NetworkMismatch
+    from outcry.client.faults import NetworkOutdated as NetworkOutdated
     from outcry.client.faults import NoChain as NoChain
     from outcry.client.faults import NodeMisbehaved as NodeMisbehaved
     from outcry.client.faults import NodeUnreachable as NodeUnreachable

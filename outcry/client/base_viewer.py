@@ -24,7 +24,7 @@ from outcry.client.amounts import Grid
 from outcry.client.envelopes.ids import envelope_id
 from outcry.client.faults import HistoryIncomplete, NodeUnreachable, RefusedByNode, Unanswered
 from outcry.client.genesis import find_token
-from outcry.client.markets.known_markets import PERPETUALS_VERSION, KnownMarkets
+from outcry.client.markets.known_markets import KnownMarkets
 from outcry.client.markets.rates import RateView, market_rates
 from outcry.client.queries.account_orders import AccountOrderQueries
 from outcry.client.queries.market_data import MarketDataQueries
@@ -217,14 +217,7 @@ class BaseViewer(Listener, AccountOrderQueries, MarketDataQueries, ViewerFeature
 
     async def learn_markets(self, status: views.Status) -> None:
         """Load the markets that were opened after genesis. `connect` does this for you."""
-        version = 1 if status.protocol is None else status.protocol.version
-        if version > 1:
-            await self.markets()
-        if (
-            version >= PERPETUALS_VERSION > self.genesis.version
-            and not self._known.perpetual_symbols()
-        ):
-            await self.perpetuals()
+        await self.markets()
         await self._follow_parameters(status)
 
     def rates(self, market: str) -> list[RateView]:

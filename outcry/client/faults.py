@@ -8,9 +8,10 @@ from typing import Any, Self
 
 from outcry.primitives.evm.endpoints import shown
 from outcry.primitives.faults import LocalFault, RemoteFault
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.primitives.text.wording import listed, quoted, suggestion
 
-NOT_FOUND = "E404"  # a node's code for what it does not have, such as a route of a later release
+NOT_FOUND = "E404"  # a node's code for what it does not have
 
 
 def _where(endpoints: str) -> str:
@@ -163,6 +164,18 @@ class PaymentInDoubt(OutcomeUnknown, code="E584"):
             "program"
         )
         return fault
+
+
+class NetworkOutdated(ClientFault, code="E159"):
+    """The network runs an earlier version of the protocol, for which this release signs nothing."""
+
+    advice = "the network's validators have to upgrade; until then, trade with release 0.4.0"
+
+    def __init__(self, version: int) -> None:
+        super().__init__(
+            f"the network runs version {version} of the protocol, and this release signs only for "
+            f"version {PROTOCOL_VERSION}"
+        )
 
 
 class NotSent(ClientFault, code="E866"):

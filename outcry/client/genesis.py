@@ -61,6 +61,7 @@ async def verified_genesis(nodes: "Nodes", expected: bytes | None) -> tuple[Netw
         raise NetworkMismatch(answer.endpoint, claim, found)
     if expected is not None and expected != found:
         raise NetworkMismatch(answer.endpoint, found, expected)
+    nodes.protocol_version = claimed.protocol_version
     return genesis, claimed
 
 

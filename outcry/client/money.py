@@ -12,6 +12,7 @@ from outcry.client import amounts
 from outcry.client._withdrawing import Withdrawing
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
+from outcry.client.envelopes.versions import require_live_rules
 from outcry.client.evm.chain import BROKEN_TOKEN_FAULTS, Chain, Mined
 from outcry.client.evm.payable import check_deposit, check_withdrawal
 from outcry.client.faults import (
@@ -30,7 +31,6 @@ from outcry.client.terms.guard import TermsGuard
 from outcry.client.transport.polling import poll
 from outcry.client.views import AccountView, Status
 from outcry.exchange.admission import check_actions
-from outcry.exchange.envelope import SIGNED_WITHDRAWALS_VERSION
 from outcry.exchange.types.actions import Action, RequestFullRollup, Withdraw
 from outcry.exchange.types.faults import InsufficientFunds, OversizedEnvelope, UnknownRecipient
 from outcry.exchange.types.network import NetworkGenesis
@@ -87,6 +87,7 @@ class Money(Withdrawing):
                 f"subaccount {self._number} is not open; transfer something to it first"
             )
         if another or not self.chain.has_begun(number, units, self.address):
+            await require_live_rules(self._nodes)
             await self._check_owned(number, units)
             back = Withdraw(number, units, self.wallet.account, 0)
             await check_deposit(self.chain, self.status, back, parameters.symbol)
@@ -151,9 +152,8 @@ class Money(Withdrawing):
         defaults to the fee that validators charge. If you offer less, you have to `claim` the
         tokens yourself.
 
-        Since protocol version 6, the wallet's EVM key signs the withdrawal, so no trading key is
-        needed. In earlier versions, and for another owner's account, the trading key signs it and
-        needs the `withdraw` scope.
+        The wallet's EVM key signs the withdrawal, so no trading key is needed. For another owner's
+        account, the trading key signs it and needs the `withdraw` scope.
 
         Every call makes a new withdrawal. Use `withdrawing` if you need to retry safely.
 
@@ -165,7 +165,7 @@ class Money(Withdrawing):
         if self._known.parameters_height != known:  # the payout fee may be among the changes
             action = self.withdrawal(token, amount, recipient, fee=fee)
         await self._check_payable(action, status)
-        if status is None or not _has_signed_withdrawals(status):
+        if status is None:
             return await self.batch([action])
         return await self._send_withdrawal(self._sign_new_withdrawal(action, status), action)
 
@@ -185,12 +185,12 @@ class Money(Withdrawing):
         status = await self._status_for_signing(action)
         symbol, amount, recipient = self._as_asked(action)
         notes, purpose = self.wallet.withdrawals, f"withdraw {amount} {symbol} {recipient.hex()}"
-        # The key that began it goes on, whatever a node says of the protocol now.
+        # The key that began it goes on.
         by_owner = notes.has(self._purpose(action))
         by_trading_key = notes.has(self._wanted(purpose))
         if another or not (by_owner or by_trading_key):
             await self._check_payable(action, status)
-        if status is None or by_trading_key or not (by_owner or _has_signed_withdrawals(status)):
+        if status is None or by_trading_key:
             if self._is_insisting:
                 self._check_other_way(self._noted(self._purpose(action)), another=another)
             sending = self.once([action], purpose=purpose, another=another)
@@ -215,7 +215,10 @@ class Money(Withdrawing):
         """Check a withdrawal, and get the network's status; None if this trader signs none."""
         check_actions([action])
         check_receivers(self.genesis, [action])
-        return None if self._is_insisting or self.acts_for_others else await self.status()
+        if self._is_insisting or self.acts_for_others:
+            return None
+        await require_live_rules(self._nodes)
+        return await self.status()
 
     def withdrawal(
         self,
@@ -424,7 +427,3 @@ def encode_for_vault(genesis: NetworkGenesis, actions: Sequence[Action]) -> byte
     if len(encoded) > ACTIONS_BYTES_MAX:
         raise OversizedEnvelope(len(encoded), ACTIONS_BYTES_MAX)
     return encoded
-
-
-def _has_signed_withdrawals(status: Status) -> bool:
-    return status.protocol is not None and status.protocol.version >= SIGNED_WITHDRAWALS_VERSION

@@ -26,10 +26,15 @@ from outcry.client.base_trader import BaseTrader
 from outcry.client.envelopes.joiner import Joiner
 from outcry.client.envelopes.joining import JOIN_S, JOIN_S_MAX
 from outcry.client.envelopes.submission import Submission
-from outcry.client.envelopes.versions import VersionWatch
 from outcry.client.evm.chain import Chain
 from outcry.client.evm.network_pin import Naming
-from outcry.client.faults import AmountOffGrid, LimitNeeded, NotExecuted, RefusedByNode
+from outcry.client.faults import (
+    AmountOffGrid,
+    LimitNeeded,
+    NetworkOutdated,
+    NotExecuted,
+    RefusedByNode,
+)
 from outcry.client.genesis import verified_genesis
 from outcry.client.ledger.device import device_of
 from outcry.client.ledger.reading import LedgerRequest, OwnerLedger, open_ledger
@@ -46,6 +51,7 @@ from outcry.client.wallet import Wallet
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.types.actions import Commit, Place
 from outcry.exchange.types.faults import NoCommitments
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.primitives.text.times import Time
 
 if TYPE_CHECKING:
@@ -109,9 +115,9 @@ class Trader(BaseTrader):
         If the network is busy, an order is retried for `busy_s` seconds, and `on_busy` is called on
         each retry. After that, `RefusedByNode` is raised.
 
-        If the network runs a protocol version with a known vulnerability that allows theft, a
-        warning is logged or passed to `on_unsafe`. This happens on connecting, and again before the
-        first request that detects another such version.
+        If the network still runs an earlier version of the protocol, which may have known
+        vulnerabilities, `on_unsafe` is given a warning. You can then read, but orders and all else
+        that the network would execute raise `NetworkOutdated` until it has upgraded.
 
         Nothing is signed with the terms of a later market or token until they are confirmed. If
         neither the wallet, nor the chain, nor two of your nodes do that, `approve_terms` is given
@@ -131,8 +137,8 @@ class Trader(BaseTrader):
         async with open_nodes(url) as nodes:
             nodes.busy_s, nodes.on_busy = busy_s, on_busy
             genesis, status = await verified_genesis(nodes, network)
-            nodes.on_status = VersionWatch(genesis.version, on_unsafe).check
-            nodes.on_status(status)
+            if on_unsafe is not None and status.protocol_version < PROTOCOL_VERSION:
+                on_unsafe(str(NetworkOutdated(status.protocol_version)))
             async with AsyncExitStack() as stack:
                 chain = None
                 if endpoints:

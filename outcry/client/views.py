@@ -115,6 +115,11 @@ class Status(msgspec.Struct, frozen=True):
     parameters_height: int = 0
     idle_stake_ppm: int | None = None
 
+    @property
+    def protocol_version(self) -> int:
+        """The version of the protocol that is in force."""
+        return 1 if self.protocol is None else self.protocol.version
+
 
 class AccountView(msgspec.Struct, frozen=True):
     """An account. `authorization_sequence` is that of its last authorization, -1 before it.

@@ -116,7 +116,6 @@ def place(
     parts.check(price=price, others=others, good_for=good_for)
     chosen = Leverage(leverage, isolated, preview)
     special = (good_for, iceberg, twap, participate) != (None,) * 4 or all_or_none or commit
-    may_rest = price is not None and lifetime not in ("ioc", "fok")
     chosen.check(others=special or reduce_only)
 
     def order(trader: "Trader", size: str = size) -> "Place":
@@ -131,8 +130,6 @@ def place(
 
     async def work(trader: "Trader") -> Placing:
         action = order(trader, await order_size(trader, market, side, size))
-        if has_exits and (may_rest or not options.wait):
-            await chosen.check_exits_can_wait(trader)
         confirm_price(await check_of(trader, action), yes=yes)
         return await send_options.place(trader, action)
 
@@ -153,12 +150,8 @@ class _SendOptions:
     bonds: str = ""
 
     async def place(self, trader: "Trader", order: "Place") -> Placing:
-        from outcry.cli.order.small_purchases import check_purchase
-
         grid, preview = trader.grid(trader.symbol_of(order)), None
-        if not grid.is_perpetual:
-            await check_purchase(trader, grid.symbol, order)
-        elif not self.commit:
+        if grid.is_perpetual and not self.commit:
             preview = await self.leverage.announce(trader, order)
             warn_of_late_stop(grid, preview, self.exits[1])
         if self.leverage.isolated is not None:

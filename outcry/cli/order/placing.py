@@ -48,14 +48,12 @@ Rows = list[dict[str, Any]]
 class Placing:
     """An envelope that was `sent`, whose orders `holder` has.
 
-    Once it is executed, `describe` may add to its result, and gives further lines for people; then
-    `follow` may send more.
+    Once it is executed, `describe` may add to its result, and gives further lines for people.
     """
 
     sent: "Submission"
     holder: "Trader"
     describe: "Callable[[dict[str, Any]], Awaitable[list[str]]] | None" = None
-    follow: "Callable[[dict[str, Any]], Awaitable[None]] | None" = None
     preview: dict[str, Any] | None = None
 
 
@@ -120,8 +118,6 @@ async def outcome(placing: Placing, *, wait: bool) -> tuple[dict[str, Any], list
         with after_execution():
             output |= await _orders(placing)
             more = await placing.describe(output) if placing.describe else []
-        if placing.follow is not None:
-            await placing.follow(output)
     return output, _lines(output, holder.perpetuals.symbols()) + more
 
 

@@ -23,18 +23,13 @@ from outcry.client.envelopes.nonces import Nonces
 from outcry.client.envelopes.proofs import Proofs
 from outcry.client.envelopes.refusals import order_of
 from outcry.client.envelopes.sealing import Seals
+from outcry.client.envelopes.versions import require_live_rules
 from outcry.client.genesis import check_receivers
 from outcry.client.logs import get_logger
 from outcry.client.transport.http import BUSY, NO_ALLOWANCE, Nodes
 from outcry.client.views import AccountView, EnvelopeView, Status
 from outcry.client.wallet import Wallet
-from outcry.exchange.admission import (
-    SEALED_CHECKS_VERSION,
-    are_exits,
-    check_actions,
-    check_kinds,
-    version_of,
-)
+from outcry.exchange.admission import are_exits, check_actions, check_kinds
 from outcry.exchange.envelope import envelope_id, seal_envelope, sign_envelope
 from outcry.exchange.types.actions import Action, Fence, Place, Reduce, Replace
 from outcry.exchange.types.faults import MalformedEnvelope
@@ -52,7 +47,7 @@ log = get_logger(__name__)
 LIFETIME_BLOCKS = 1_000  # how far ahead an envelope's last valid height lies by default
 SIGN_ATTEMPTS_MAX = 4  # signatures for one call, after refusals that another may cure
 HEIGHT_AGE_S_MAX = 2.0  # an older height is asked for again
-VERSION_AGE_S_MAX = 30.0  # for so long the receipts of a stream tell the height instead
+STATUS_AGE_S_MAX = 30.0  # for so long the receipts of a stream tell the height instead
 COUNT_AGE_S_MAX = 30.0  # an older nonce count is fetched again
 SHARED_COUNT_AGE_S_MAX = 2.0  # likewise if a program with another counter may use the key
 
@@ -102,8 +97,7 @@ class Submitter:
         self._height = 0
         self._height_at = float("-inf")
         self.time_ms = 0  # of the last status
-        self._version = 1  # of the protocol, at that height
-        self._version_at = float("-inf")
+        self._status_at = float("-inf")
         self.nonces = self._nonces()
         self._counted_at = float("-inf")
         self.lately = SentLately()
@@ -147,7 +141,7 @@ class Submitter:
         what places none, or only closes a position, is sent open then, but not on the word of one
         node where there are others. So are the cancellations and exits of an overdrawn owner.
         Errors: `MalformedEnvelope`, `RefusedByNode`, `NodeUnreachable`, `OutcomeUnknown`,
-            `ReceiptInvalid`.
+            `ReceiptInvalid`, `NetworkOutdated`.
         """
         actions, attempt, seals, curable = intent.actions, 0, self._seals, {_EXPIRED, _BAD_SEAL}
         refusing: set[str] = set()  # the nodes that would take it only without a seal
@@ -239,6 +233,7 @@ class Submitter:
         self, intent: Intent, seals: Seals | None
     ) -> tuple[bytes, int, Group | None]:
         """Sign and note an envelope. Returns it, its last valid height and its seal's group."""
+        await require_live_rules(self._nodes)
         if self.check_terms is not None:
             await self.check_terms(intent.actions)
         if intent.nonce is None:
@@ -297,7 +292,7 @@ class Submitter:
         if found is None:
             return await self.delivery.post(wire, identity, last_valid, waits_for, repeated=False)
         receipt = self.delivery.take_receipt(found, identity, self._nodes.endpoints[0])
-        if trio.current_time() - self._version_at < VERSION_AGE_S_MAX:
+        if trio.current_time() - self._status_at < STATUS_AGE_S_MAX:
             self._height, self._height_at = receipt.height, trio.current_time()
         return Submission(identity, last_valid, receipt)
 
@@ -307,10 +302,8 @@ class Submitter:
             async with self._learning:
                 if trio.current_time() - self._height_at > HEIGHT_AGE_S_MAX:
                     status = await self._nodes.get("/v1/status", Status)
-                    self._nodes.on_status(status)
                     self._height, self._height_at = status.height, trio.current_time()
-                    self._version = 1 if status.protocol is None else status.protocol.version
-                    self._version_at, self.time_ms = self._height_at, status.time_ms
+                    self._status_at, self.time_ms = self._height_at, status.time_ms
         return self._height
 
     async def _group(self, actions: Sequence[Action], seals: Seals | None) -> Group | None:
@@ -330,14 +323,8 @@ class Submitter:
         """
         given = list(actions)
         check_actions(given)
-        if self._version >= SEALED_CHECKS_VERSION:
-            check_kinds([type(action) for action in given])
+        check_kinds([type(action) for action in given])
         check_receivers(self._genesis, given)
-        if (needed := version_of(given)) > self._version:
-            raise MalformedEnvelope(
-                f"this needs version {needed} of the protocol, and the network runs version "
-                f"{self._version}; see when the next one starts: outcry status"
-            )
         signer = self._key, self._network, self._account, nonce, last_valid
         if group is None:
             return sign_envelope(*signer, given)

@@ -25,8 +25,6 @@ from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.listings.types import is_possible
 from outcry.features.perpetuals.rules.terms import Terms, terms_of
 
-PERPETUALS_VERSION = 3  # of the protocol
-
 
 class KnownMarkets:
     """The markets of one network, by number."""
@@ -41,7 +39,7 @@ class KnownMarkets:
         self._parameters: Mapping[tuple[str, str], int] = {}
         self.parameters_height = 0  # of the last change that is known
         self.pending_proposals = 0  # as in the last status
-        if genesis.version >= PERPETUALS_VERSION:
+        if genesis.has_founding_perpetuals:
             self._open(dict(enumerate(terms_of(self._genesis), len(self._markets))))
 
     def __getitem__(self, number: int) -> Market:

@@ -21,6 +21,7 @@ from outcry.client.amounts import milliseconds
 from outcry.client.envelopes.expiry import bounded_time_ms
 from outcry.client.envelopes.intents import Intent
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission, Submitter
+from outcry.client.envelopes.versions import require_live_rules
 from outcry.client.faults import AmountOffGrid, RefusedByNode
 from outcry.client.logs import get_logger
 from outcry.client.orders.grants import Grants
@@ -101,6 +102,7 @@ class Renewing(Viewer):
 
         Errors: `AmountOffGrid`; those of `Submitter.deliver`.
         """
+        await require_live_rules(self._nodes)
         status, scope, sequence = await self.status(), wanted.scope or Scope(0), wanted.sequence + 1
         now_ms = bounded_time_ms(self.genesis, status.time_ms)
         if not 0 <= (expires_ms := now_ms + milliseconds(valid_s)) <= AMOUNT_MAX:

@@ -29,7 +29,6 @@ from outcry.client.faults import (
 )
 from outcry.client.logs import get_logger
 from outcry.client.transport.trust import authorities, reason_of
-from outcry.client.views import Status
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.evm.endpoints import shown
 from outcry.primitives.text.mismatch import complaint
@@ -150,7 +149,7 @@ class Nodes:
 
     A busy network is sent the same again for `busy_s` seconds, and `on_busy` hears why each time.
     `on_outage` hears of each stream that keeps waiting for a node.
-    `on_status` gets each status that a trader reads before it signs. `tokens` has the token of each
+    `protocol_version` is the one that a node has reported, or 0. `tokens` has the token of each
     endpoint at which the trader is signed in; one that its node no longer counts is removed.
     """
 
@@ -172,7 +171,7 @@ class Nodes:
         self.busy_s = BUSY_S
         self.on_busy: Callable[[RefusedByNode], None] = lambda _: None
         self.on_outage: Callable[[StreamBroken], None] = _warn_of_outage
-        self.on_status: Callable[[Status], None] = lambda _: None
+        self.protocol_version = 0
 
     async def aclose(self) -> None:
         """Close the connections."""

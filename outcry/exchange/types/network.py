@@ -25,6 +25,7 @@ if TYPE_CHECKING:  # a program that only reads a genesis neither seals nor signs
 
 EPOCH_MS_MIN = 10_000  # shorter epochs: the genesis is refused
 EPOCH_MS_MAX = 7 * 24 * 3_600_000  # longer ones too
+_FOUNDED_WITHOUT_PERPETUALS = (1, 2)  # values of `version` in a genesis
 NODE_RECORD_BYTES_MAX = 512  # a longer record cannot be registered: E221
 PEER_ID_CHARS_MAX = 128  # longer ones are refused with E101
 ADDRESS_CHARS_MAX = 256  # longer ones too
@@ -143,6 +144,12 @@ class NetworkGenesis(Record):
     contracts: list[TokenContract]
     epoch_ms: Annotated[int, msgspec.Meta(ge=EPOCH_MS_MIN, le=EPOCH_MS_MAX)]
     version: Annotated[int, msgspec.Meta(ge=1, le=codec.AMOUNT_MAX)] = 1
+
+    @property
+    def has_founding_perpetuals(self) -> bool:
+        """Whether the first perpetual markets were opened at the founding, behind the spot markets
+        of the genesis. Otherwise an upgrade has opened them, behind all markets of its time."""
+        return self.version not in _FOUNDED_WITHOUT_PERPETUALS
 
     def network_id(self) -> bytes:
         """32 bytes that name this network in every hash and signature."""

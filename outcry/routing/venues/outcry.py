@@ -9,17 +9,14 @@ from outcry.client.evm.chain import COIN
 from outcry.client.faults import RefusedByNode
 from outcry.client.prices.limits import Trusted
 from outcry.client.trader import Trader
-from outcry.exchange.admission import SINCE
 from outcry.exchange.types.faults import UnknownAccount
 from outcry.exchange.types.genesis import Market
 from outcry.features.amm.client.estimates import Estimate
 from outcry.features.amm.client.routing import Router
 from outcry.features.amm.client.viewer import AmmViewer
-from outcry.features.amm.types.actions import Convert
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.liquidity.arithmetic import PPM
 from outcry.routing.chain import EvmBlock
-from outcry.routing.faults import NoLiquidity
 from outcry.routing.intent import SwapTerms
 from outcry.routing.tokens import ChainToken, TokenList
 from outcry.routing.venues.base import OUTCRY, PriceRange, Venue, VenuePool
@@ -153,7 +150,6 @@ class OutcryVenue(Venue):
         trader, first, last = self.trader, self._number(sell), self._number(buy)
         if first is None or last is None:
             return None
-        await self._check_version()
         markets, free = trader._known.spot_markets(), await self._free(first)
         viewer = AmmViewer(trader) if free is None else trader.liquidity  # which knows the tier
         routes = viewer._routes(first, last)
@@ -163,15 +159,6 @@ class OutcryVenue(Venue):
             return None
         scales = self.scale(first), self.scale(last)
         return OutcryPool(trader.address, (sell, buy), scales, router, (free or 0) * scales[0])
-
-    async def _check_version(self) -> None:
-        if self.trader.genesis.version < SINCE[Convert]:
-            protocol = (await self.trader.status()).protocol
-            if protocol is None or protocol.version < SINCE[Convert]:
-                raise NoLiquidity(
-                    f"the network converts only from version {SINCE[Convert]} of the protocol; "
-                    "swap on other venues until it is upgraded"
-                )
 
     async def _free(self, number: int) -> int | None:
         """In units of Outcry; None if the wallet has no account."""

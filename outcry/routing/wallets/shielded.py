@@ -18,7 +18,6 @@ from outcry.client.faults import RefusedByNode, Reverted
 from outcry.client.trader import Trader
 from outcry.client.transport.polling import poll
 from outcry.client.wallet import Wallet
-from outcry.exchange.envelope import SIGNED_WITHDRAWALS_VERSION
 from outcry.exchange.types.faults import InsufficientFunds, UnknownAccount
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
 from outcry.features.notes.client.faults import NoPool
@@ -78,12 +77,6 @@ class ShieldedFunds:
         """
         if self._tokens[self._number(token)].payout_fee_units is None:
             raise NoShieldedFunding(f"this network's validators pay out no {token.symbol}")
-        protocol = (await self._trader.status()).protocol
-        if protocol is None or protocol.version < SIGNED_WITHDRAWALS_VERSION:
-            raise NoShieldedFunding(
-                f"stealth addresses need version {SIGNED_WITHDRAWALS_VERSION} of the protocol; "
-                "choose the protection enhanced"
-            )
 
     async def spendable(self, token: ChainToken, payouts: int) -> int:
         """What the notes can bring to so many addresses today, after fees."""

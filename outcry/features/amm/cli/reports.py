@@ -109,7 +109,7 @@ def pools(options: QueryOptions, market: OneMarketArgument = None) -> None:
     if options.as_json:
         print_json({"pools": rows})
     elif not rows:
-        typer.echo("no pools: they need a continuous spot market, and version 7 of the protocol")
+        typer.echo("no pools: they need a continuous spot market")
     else:
         columns = {name: heading for name, heading in _POOL_COLUMNS.items() if name in rows[0]}
         print_rows("Liquidity pools", columns, list(map(for_people, rows)))

@@ -13,9 +13,3 @@ class NoPoolPrice(ClientFault, code="E683"):
     """The pool is empty, and neither its market nor the deposit suggests a price."""
 
     advice = "name the pool's first price with --price"
-
-
-class ResizingUnavailable(ClientFault, code="E295"):
-    """Before version 8 of the protocol, the size of a liquidity position cannot be changed."""
-
-    advice = "add a second position, or remove all of this one and add a part again"

@@ -14,10 +14,8 @@ from outcry.client.genesis import check_receiver
 from outcry.client.markets.nearest_amount import nearest_amount
 from outcry.client.namespace import TraderNamespace
 from outcry.client.prices.benchmarks import read_reference
-from outcry.exchange.admission import SINCE
 from outcry.exchange.types.actions import Action, Together
 from outcry.exchange.types.faults import InsufficientFunds, MarketHalted
-from outcry.features.amm.client.faults import ResizingUnavailable
 from outcry.features.amm.client.limiting import limited_plan
 from outcry.features.amm.client.planning import (
     Pair,
@@ -153,7 +151,7 @@ class AmmTrader(AmmViewer, TraderNamespace):
     ) -> PositionPlan:
         """Plan to add to a position, which keeps its number, range and cover; pass it to `add`.
 
-        Errors: `UnknownPosition`, `RangeOrderFixed`, `ResizingUnavailable`, any error from `plan`.
+        Errors: `UnknownPosition`, `RangeOrderFixed`, any error from `plan`.
         """
         old = await self._resizable(position)
         request = PositionRequest(
@@ -237,7 +235,7 @@ class AmmTrader(AmmViewer, TraderNamespace):
     ) -> RemoveLiquidity | DecreaseLiquidity:
         """Build the action of `remove`.
 
-        Errors: for a part `UnknownPosition`, `RangeOrderFixed`, `ResizingUnavailable`, and
+        Errors: for a part `UnknownPosition`, `RangeOrderFixed`, and
         `DepositTooSmall` if the rest would be too small.
         """
         if (ppm := amounts.ppm(percent, PPM)) == PPM:
@@ -301,9 +299,6 @@ class AmmTrader(AmmViewer, TraderNamespace):
         found = _find(await self.positions(), position)
         if found.range_order:
             raise RangeOrderFixed(f"position {position} is a range order")
-        protocol = (await self._client.status()).protocol
-        if protocol is None or protocol.version < SINCE[DecreaseLiquidity]:
-            raise ResizingUnavailable("this network cannot resize positions yet")
         return found
 
     async def _snapshot(self, symbol: str) -> PoolSnapshot:

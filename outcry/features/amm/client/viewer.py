@@ -38,10 +38,7 @@ class AmmViewer(Namespace):
     """`viewer.liquidity`: pools, positions, and quotes for conversions."""
 
     async def pools(self) -> list[LiquidityPoolView]:
-        """Return the liquidity pools of all continuous spot markets.
-
-        The list is empty before protocol version 7.
-        """
+        """Return the liquidity pools of all continuous spot markets."""
         return (await self._query(queries.POOLS)).pools
 
     async def pool(self, market: str) -> LiquidityPoolDetail:

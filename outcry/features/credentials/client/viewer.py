@@ -16,7 +16,7 @@ class CredentialsViewer(Namespace):
         """
         found = await self._query(queries.ISSUERS)
         if not found.is_available:
-            raise NoCredentials("credentials need staking, and version 7 of the protocol")
+            raise NoCredentials("credentials need staking")
         return found.issuers
 
     async def claims_of(self, account: bytes) -> OwnerClaimsView:

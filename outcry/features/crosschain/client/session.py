@@ -12,6 +12,7 @@ import trio
 from outcry.client import amounts
 from outcry.client.amounts import Amount
 from outcry.client.background import beside
+from outcry.client.envelopes.versions import require_live_rules
 from outcry.client.faults import AmountOffGrid, NodeMisbehaved
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.crosschain.client import faults
@@ -224,6 +225,7 @@ class SwapSession(trio.abc.AsyncResource):
 
     async def _check_ready(self, intent: CrosschainIntent, chain: OtherChain) -> None:
         """Check that the trader has the money, and can finish the swap."""
+        await require_live_rules(self._trader._nodes)
         check_backing(await self._trader.status(), intent.token_id)
         await self.check_funds(intent)
         if intent.direction == "withdrawal":

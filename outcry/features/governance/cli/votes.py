@@ -47,7 +47,7 @@ def list_parameters(options: QueryOptions) -> None:
         for name, meaning in {one.name: one.meaning for one in found}.items():
             typer.echo(harmless(f"{name}: {meaning}"))
     else:
-        typer.echo("this network's parameters are fixed: proposals need stakes and version 9")
+        typer.echo("this network's parameters are fixed: proposals need stakes")
 
 
 @app.command("proposals", epilog="Example: outcry vote proposals --json")

@@ -11,6 +11,7 @@ import trio
 
 from outcry.client import amounts
 from outcry.client.amounts import Amount
+from outcry.client.envelopes.versions import require_live_rules
 from outcry.client.logs import get_logger
 from outcry.client.pending import PendingTransactions
 from outcry.client.trader import Trader
@@ -115,6 +116,7 @@ class Spender:
         extra = await surcharge() if surcharge else 0
         found: list[Relayer]
         if self._carrying is None:
+            await require_live_rules(self._nodes)
             offers = await offering(self._nodes, token, len(exchange.tokens))
             found = [replace(offer, fee=offer.fee + extra) for offer in offers]
         else:  # what the network does not take of its fee comes back, but in public

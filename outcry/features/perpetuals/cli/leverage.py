@@ -10,7 +10,7 @@ from outcry.cli.connect import open_trader
 from outcry.cli.option_groups import TraderOptions
 from outcry.cli.order.placing import Placing, result_rows
 from outcry.cli.order.price_check import check_fields, check_lines, check_of
-from outcry.cli.output import if_unfinished, print_json, say
+from outcry.cli.output import print_json, say
 from outcry.cli.wallet.opening import open_wallet
 from outcry.features.perpetuals.cli.markets import SLOW
 from outcry.features.perpetuals.cli.tables import position_row
@@ -75,14 +75,6 @@ class Leverage:
             raise typer.BadParameter(
                 "--isolated excludes --reduce-only, --good-for, --iceberg, --commit and trading in "
                 "parts; leave them out, or send such an order with the position's --account"
-            )
-
-    async def check_exits_can_wait(self, trader: "Trader") -> None:
-        """Raise BadParameter (exit code 2) if the exits need a second envelope."""
-        if self.isolated is not None and not await trader.perpetuals.has_atomic_orders():
-            raise typer.BadParameter(
-                "in this network an isolated order with exits has to trade at once; add --lifetime "
-                "ioc, or set them when it has traded, with: outcry position protect"
             )
 
     def check_market(self, grid: "Grid") -> None:
@@ -203,22 +195,7 @@ async def isolate(
         result["orders"] = result_rows(holder, await holder.order_result(sent.id))
         return [_whereabouts(result)]
 
-    async def protect(result: dict[str, Any]) -> None:
-        with if_unfinished(
-            "the order was executed, but its exits are not set; see: outcry position list"
-        ):
-            holder = await trader.perpetuals.isolated(grid.symbol)
-            if holder is None or await holder.perpetuals.position(grid.symbol) is None:
-                return
-            protection = await holder.perpetuals.protect(grid.symbol, *exits)
-            await holder.confirm(protection)
-        result["orders"] += result_rows(holder, await holder.order_result(protection.id))
-
     wanted = order, chosen.isolated, chosen.times
-    if any(exits) and not await trader.perpetuals.has_atomic_orders():
-        say("keep this command running: in this network the exits follow in a second envelope")
-        sent = await trader.perpetuals.isolate(*wanted)
-        return Placing(sent, trader, describe, protect)
     sent = await trader.perpetuals.isolate(*wanted, take_profit=exits[0], stop_loss=exits[1])
     return Placing(sent, trader, describe)
 

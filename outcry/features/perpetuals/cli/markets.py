@@ -18,10 +18,7 @@ if TYPE_CHECKING:
     from outcry.features.perpetuals.types.responses import PerpetualView
 
 ROWS_DEFAULT = 30
-NONE_YET = (
-    "this network has no perpetual markets: they need version 3 of the protocol (outcry status "
-    "shows the version) and a dollar token"
-)
+NONE_YET = "this network has no perpetual markets: they need a dollar token"
 SLOW = "its index is slow, so the mark, stops and liquidations can lag other exchanges by minutes"
 
 PerpetualArgument = Annotated[

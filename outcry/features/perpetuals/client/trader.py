@@ -37,7 +37,6 @@ from outcry.features.perpetuals.client.viewer import PerpetualsViewer
 from outcry.features.perpetuals.rules.terms import Terms
 from outcry.features.perpetuals.types import queries
 from outcry.features.perpetuals.types.actions import (
-    LEVERAGED_VERSION,
     AddMargin,
     Backstop,
     Isolate,
@@ -152,23 +151,17 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         return await self._client.batch([SetLeverage(number, _allowed(terms, leverage))])
 
     async def has_atomic_orders(self) -> bool:
-        """Return whether the network supports atomic orders.
-
-        These combine an order with its leverage, margin or exits in a single action.
-        """
-        if self._client.genesis.version >= LEVERAGED_VERSION:  # no node can talk that down
-            return True
-        protocol = (await self._client.status()).protocol
-        return protocol is not None and protocol.version >= LEVERAGED_VERSION
+        """Return true: one action can combine an order with its leverage, margin or exits."""
+        return True
 
     async def place(
         self, order: OrderAction, leverage: int, margin: Amount | None = None
     ) -> Submission:
         """Atomically add `margin` from the free dollar balance, set `leverage` and place `order`.
 
-        For a parent order, or if `has_atomic_orders` is false, this waits for execution and rolls
-        back the margin and leverage if the order is rejected. It can then raise the same errors as
-        `confirm`, with a note about anything that was not rolled back.
+        For a parent order, this waits for execution and rolls back the margin and leverage if the
+        order is rejected. It can then raise the same errors as `confirm`, with a note about
+        anything that was not rolled back.
 
         Errors: `LeverageTooHigh`.
         """
@@ -178,7 +171,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         units = 0 if margin is None else amounts.units(margin, grid.quote)
         action = Leveraged(order, units, _allowed(self.terms(grid.symbol), leverage))
         # The exchange accepts a parent order without margin, and refuses only its first child.
-        if not isinstance(order, ParentAction) and await self.has_atomic_orders():
+        if not isinstance(order, ParentAction):
             return await self._client.batch([action])
         return await place_or_undo(self._client, grid, action)
 
@@ -265,8 +258,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         has no position and no orders.
 
         `leverage` defaults to that of the isolated position in this market, or else to that of the
-        main account. `take_profit` and `stop_loss` work as in `bracket`, and require
-        `has_atomic_orders`.
+        main account. `take_profit` and `stop_loss` work as in `bracket`.
 
         Errors: `LeverageTooHigh`.
         """

@@ -1,4 +1,4 @@
-"""An order with its margin and leverage, without `Leveraged`: before version 6, or a parent."""
+"""A parent order with its margin and leverage, which `Leveraged` would not take back."""
 
 from typing import TYPE_CHECKING, NamedTuple
 

@@ -98,7 +98,7 @@ class StakingViewer(Namespace):
     async def overview(self) -> StakingView:
         """Return the seats, the terms of delegation, and the share of stake that backs no voter.
 
-        Errors: `NoDelegation` before version 9 of the protocol.
+        Errors: `NoDelegation`.
         """
         return await self._query_stakes(queries.STAKING)
 
