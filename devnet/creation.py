@@ -19,7 +19,14 @@ from outcry.devnet.plan import Plan
 from outcry.devnet.processes import reserve_port
 from outcry.devnet.wiring import LOOPBACK, write_config, write_configs
 from outcry.exchange.money.system_accounts import insurance_address, reserve_address
-from outcry.exchange.types.genesis import NO_VAULT, Market, PoolTerms, StorageRules, Token
+from outcry.exchange.types.genesis import (
+    LAST_UNGUARDED_VAULT,
+    NO_VAULT,
+    Market,
+    PoolTerms,
+    StorageRules,
+    Token,
+)
 from outcry.exchange.types.network import NetworkGenesis, ValidatorGenesis
 from outcry.node.creation import create_keystore
 from outcry.node.genesis.document import save_genesis
@@ -40,7 +47,7 @@ from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.primitives.text import document
 from outcry.settlement import Deployer, Deployment, TokenDeployment, TokenPlan, dev_key
-from outcry.settlement.deploying.preparation import SIGNERS_MAX, VAULT_VERSION
+from outcry.settlement.deploying.preparation import SIGNERS_MAX
 
 CHAIN_ID = 31_337
 VALIDATORS_MAX = 16  # more processes do not fit one machine: refused by the command line
@@ -177,7 +184,7 @@ def _deployable(network: NetworkPlan) -> NetworkPlan:
     if network.draft.exchange.vault_version != NO_VAULT:
         return network
     draft = replace(network.draft, validators=network.draft.validators[:1])
-    return replace(network, draft=draft).with_vault(VAULT_VERSION)
+    return replace(network, draft=draft).with_vault(LAST_UNGUARDED_VAULT)
 
 
 def _undeployed() -> Deployment:
@@ -295,7 +302,7 @@ def _vault_version(plan: Plan) -> int:
     if plan.validators > SIGNERS_MAX:  # only a benchmark's mirror, which sends no rollup blocks
         return NO_VAULT
     if plan.version < BALLOTS_VERSION:  # earlier ones state no terms, which the third vault needs
-        return min(plan.vault_version, VAULT_VERSION)
+        return min(plan.vault_version, LAST_UNGUARDED_VAULT)
     return plan.vault_version
 
 

@@ -1,7 +1,7 @@
 """The first validators and the rules of a new network, before it has a vault.
 
 draft = draft_genesis("harbour", rules, founders, epoch_ms=3_600_000)
-deployment = deployer.deploy(draft.signers(), tokens)
+deployment = deployer.deploy(draft.signers(), tokens, guard=guard)
 genesis = draft.genesis(deployment, time_ms)
 """
 

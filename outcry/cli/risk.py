@@ -19,7 +19,6 @@ if TYPE_CHECKING:
     from outcry.client import MeasureView, RiskView, Viewer
 
 _PERCENT_DIGITS = 2
-_NO_TOTAL = "this node's release shows only balances; for the total value, use a newer node"
 
 app = App()
 
@@ -30,8 +29,9 @@ def risk(options: ValueOptions, address: ShownArgument = None) -> None:
 
     async def work(viewer: "Viewer", at: bytes) -> dict[str, Any]:
         found = await viewer.account_risk(at, reference=options.reference)
-        remarks, whole = await remarks_on(viewer, at), await _portfolio(viewer, at, options)
-        totals = {"total": whole and whole["total"], "portfolio": whole}
+        remarks = await remarks_on(viewer, at)
+        whole = holdings_fields(viewer, await read_holdings(viewer, at, options.reference))
+        totals = {"total": whole["total"], "portfolio": whole}
         return _as_json(viewer, found, remarks) | remark_fields(remarks) | totals
 
     result = with_account(options, address, work)
@@ -39,7 +39,7 @@ def risk(options: ValueOptions, address: ShownArgument = None) -> None:
         print_json(result)
         return
     whole = result["portfolio"]
-    lines = summary_lines(whole, value_places(whole, options.reference)) if whole else [_NO_TOTAL]
+    lines = summary_lines(whole, value_places(whole, options.reference))
     typer.echo("\n".join(lines))
     token = result["reference"]
     rows = [["-" if cell is None else cell for cell in row.values()] for row in result["holdings"]]
@@ -65,18 +65,6 @@ def risk(options: ValueOptions, address: ShownArgument = None) -> None:
         for name, (measure, shown) in figures.items()
     ]
     print_table("risk of these balances", ["measure", "figure>", "days"], rows)
-
-
-async def _portfolio(viewer: "Viewer", at: bytes, options: ValueOptions) -> dict[str, Any] | None:
-    """The result of `outcry portfolio`; None if the node's release has no list of holdings."""
-    from outcry.client.faults import NOT_FOUND, RefusedByNode
-
-    try:
-        return holdings_fields(viewer, await read_holdings(viewer, at, options.reference))
-    except RefusedByNode as fault:
-        if fault.code != NOT_FOUND:
-            raise
-        return None
 
 
 def _as_json(viewer: "Viewer", found: "RiskView", remarks: list[Remark]) -> dict[str, Any]:

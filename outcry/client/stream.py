@@ -80,7 +80,7 @@ class Update:
     def events_of(self, kind: type[E]) -> list[E]:
         """Decode the `other` events that belong to a feature's event class, such as `BidSet`.
 
-        Errors: `NodeMisbehaved`, which is also raised if the node is older than release 0.3.0.
+        Errors: `NodeMisbehaved`.
         """
         name = kind.stream_name()
         found = [one for one in self.events if isinstance(one, OtherView) and one.name == name]

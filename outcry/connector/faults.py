@@ -6,7 +6,6 @@ LocalFault
   ConnectorPortTaken        E063  the port cannot be used
   ConnectorJournalUnusable  E064  the journal cannot be read or written
   ConnectorTooFarBehind     E076  too much has happened since the journal's last block
-  ConnectorNodeOutdated     E077  the node's release is too old
 """
 
 from outcry.primitives.faults import LocalFault
@@ -40,9 +39,3 @@ class ConnectorTooFarBehind(LocalFault, code="E076"):
     """The connector has missed too many orders or fills, or its nodes no longer have them."""
 
     advice = "stop your bots, and delete the journal to begin with the present state"
-
-
-class ConnectorNodeOutdated(LocalFault, code="E077"):
-    """The node runs a release that lacks what the connector needs."""
-
-    advice = "upgrade the node, or name one of release 0.4.0 or later in --node"

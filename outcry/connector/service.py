@@ -1,7 +1,7 @@
 """Starts the parts of a connector, and stops them together."""
 
 from collections.abc import AsyncIterator, Callable
-from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, closing, suppress
+from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, closing
 from dataclasses import dataclass
 from functools import partial
 
@@ -9,7 +9,7 @@ import trio
 
 from outcry.answers.accounts import KeyView
 from outcry.client.background import beside
-from outcry.client.faults import NOT_FOUND, AlreadyRunning, NodeUnreachable, RefusedByNode
+from outcry.client.faults import AlreadyRunning
 from outcry.client.trader import Trader
 from outcry.connector import market_data
 from outcry.connector.account.follower import Follower
@@ -21,7 +21,7 @@ from outcry.connector.account.sender import Sender
 from outcry.connector.account.switch import Switch
 from outcry.connector.api import Api, Context, Json, now_ms
 from outcry.connector.credentials import Credentials
-from outcry.connector.faults import ConnectorNodeOutdated, ConnectorPortTaken
+from outcry.connector.faults import ConnectorPortTaken
 from outcry.connector.keys import Profile, check_key, watch_key
 from outcry.connector.server.dispatch import Dispatcher
 from outcry.connector.server.http import Server
@@ -140,14 +140,8 @@ async def check_port(port: int) -> None:
 
 
 async def _check_node(trader: Trader, warn: Callable[[str], None]) -> None:
-    """Warn if the start has to wait for the node. Errors: `ConnectorNodeOutdated`."""
+    """Warn if the start has to wait for the node."""
     status = await trader.status()
-    try:
-        with suppress(NodeUnreachable):  # the follower waits for a history that is unavailable
-            await trader.account_order(trader.address, trader.symbols()[0], 1)
-    except RefusedByNode as fault:
-        if fault.code == NOT_FOUND:
-            raise ConnectorNodeOutdated("the node cannot look up single orders") from None
     if status.stalled_s or not status.ready:
         warn("waiting for the node to get new blocks; see outcry status, or name another in --node")
 

@@ -1,7 +1,7 @@
 """The exchange's contracts on an EVM chain: the inbox, rollup blocks, and emergency exits.
 
     with Deployer(url, dev_key(0)) as deployer:
-        deployment = deployer.deploy(signers, [TokenPlan("USD", "Test dollar", 6, 100)])
+        deployment = deployer.deploy(signers, [TokenPlan("USD", "Dollar", 6, 100)], guard=guard)
     chain = Chain([url], deployment, key=evm_secret)
     view = await chain.entries_view(from_index=0, limit=100)
     statement = RollupStatement(deployment.chain_id, deployment.vault_bytes, 1, ...)

@@ -14,7 +14,6 @@ from msgspec.structs import replace
 
 from outcry.answers.history import Horizons, HorizonView
 from outcry.answers.ledger import LedgerEntry, LedgerPage, TokenTotal
-from outcry.primitives.ipfs.cid import cid_of, to_text
 from tests.still_node import still_node
 
 Outcry = Callable[..., Any]
@@ -139,25 +138,6 @@ def test_no_file_appears_if_the_node_prunes_meanwhile(outcry: Outcry, tmp_path: 
     done, _ = exported(outcry, served, "--output", str(tmp_path / "all.csv"))
     assert "E634" in done.err
     assert not (tmp_path / "all.csv").exists()
-
-
-@pytest.mark.long
-@pytest.mark.parametrize(("oldest", "is_short"), [(1, False), (5, True)])
-def test_an_older_release_has_the_history_of_its_blocks(
-    outcry: Outcry, oldest: int, is_short: bool
-) -> None:
-    cid = to_text(cid_of(b""))
-    block = {
-        "height": oldest,
-        "cid": cid,
-        "batch": cid,
-        "time_ms": START_MS,
-        "root": "0x" + 64 * "0",
-    }
-    done, _ = exported(
-        outcry, answers(1) | {"/v1/history": None, "/v1/blocks": {"blocks": [block]}}
-    )
-    assert (done.code, "E634" in done.err) == (int(is_short), is_short)
 
 
 def test_what_an_earlier_release_has_not_recorded_is_an_opening_balance(outcry: Outcry) -> None:

@@ -6,13 +6,7 @@ from msgspec.structs import replace
 
 from outcry.client import RefusedByNode, Scope, Trader
 from outcry.client.faults import AlreadyRunning, NodeUnreachable
-from outcry.client.transport.http import Nodes
-from outcry.connector.faults import (
-    ConnectorKeyInvalid,
-    ConnectorKeyTooStrong,
-    ConnectorNodeOutdated,
-    ConnectorPortTaken,
-)
+from outcry.connector.faults import ConnectorKeyInvalid, ConnectorKeyTooStrong, ConnectorPortTaken
 from outcry.connector.keys import check_key
 from outcry.exchange.types.actions import Withdraw
 from tests.connector.bot import events, limit, refusal, running
@@ -70,17 +64,6 @@ async def test_a_connector_needs_its_journal_and_its_port_for_itself(outcry_node
     async with running(outcry_node.url, profile):
         with pytest.raises(AlreadyRunning):
             await start(outcry_node, profile)
-
-
-async def test_a_node_of_an_older_release_is_refused(outcry_node, profile, monkeypatch):
-    get = Nodes.get
-
-    def without_route(nodes, path, *others, **parameters):
-        return get(nodes, path.replace("/order", "/unknown"), *others, **parameters)
-
-    monkeypatch.setattr(Nodes, "get", without_route)
-    with pytest.raises(ConnectorNodeOutdated):
-        await start(outcry_node, profile)
 
 
 async def test_a_start_at_a_stalled_node_says_why_it_waits(outcry_node, profile, monkeypatch):

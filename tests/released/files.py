@@ -28,6 +28,7 @@ ORDER = Order(
     [TokenPlan("USD", "Test dollar", 6, 100)],
     silence_s=77,
     gifts=[Gift(b"\x11" * 20, 3)],
+    version=2,
 )
 
 

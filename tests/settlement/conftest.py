@@ -206,18 +206,19 @@ class Bench:
         url: str,
         powers: Sequence[int],
         plans: Sequence[TokenPlan] = (USD, BTC),
+        version: int = 2,
         **times: int,
     ) -> None:
         self.keys = [bls.AnchorKey(anchors.keccak(b"signer %d" % i)) for i in range(len(powers))]
         self.signers = [(key.public, power) for key, power in zip(self.keys, powers, strict=True)]
         with Deployer(url, dev_key(0)) as deployer:
-            self.deployment: Deployment = deployer.deploy(self.signers, plans, **times)
+            self.deployment: Deployment = deployer.deploy(
+                self.signers, plans, version=version, **times
+            )
         self.endpoints = Endpoints([url])
         self.web3 = self.endpoints.web3()
         self.sender = Sender(self.endpoints, dev_key(0), CHAIN_ID)
-        self.vault = self._contract(
-            artifacts.VAULTS[max(2, times.get("version", 2))], self.deployment.vault
-        )
+        self.vault = self._contract(artifacts.VAULTS[max(2, version)], self.deployment.vault)
         self.tokens = [self._contract("TestToken", t.address) for t in self.deployment.tokens]
 
     def _contract(self, name: str, address: str) -> Any:

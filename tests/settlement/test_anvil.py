@@ -32,7 +32,7 @@ async def test_the_whole_way_goes_over_anvil(tmp_path, free_port, anvil_binary, 
         trader = EvmKey(dev_key(1))
         with Deployer(url, dev_key(0)) as deployer:
             plan = TokenPlan("USD", "Test dollar", 6, 100)
-            deployment = deployer.deploy(signers, [plan], silence_s=SILENCE_S)
+            deployment = deployer.deploy(signers, [plan], silence_s=SILENCE_S, version=2)
             deployer.mint(deployment, 0, trader.address, 1_000)
         chain = Chain([url], deployment, key=trader.secret)
         await chain.approve(0, 1_000)

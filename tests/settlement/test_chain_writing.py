@@ -296,9 +296,9 @@ def test_a_deployment_survives_json(shared):
 def test_a_deployment_needs_signers_and_tokens(evm, shared):
     with Deployer(evm.url, dev_key(0)) as deployer:
         with pytest.raises(ValueError, match="signers"):
-            deployer.deploy([], [TokenPlan("A", "A", 6, 1)])
+            deployer.deploy([], [TokenPlan("A", "A", 6, 1)], version=2)
         with pytest.raises(TransactionReverted, match="zero scale"):
-            deployer.deploy(shared.signers, [TokenPlan("A", "A", 6, 0)])
+            deployer.deploy(shared.signers, [TokenPlan("A", "A", 6, 0)], version=2)
 
 
 def test_an_estimate_is_enough_and_at_most_two_percent_too_high(make_bench):

@@ -32,7 +32,7 @@ def deployer(evm):
 def order(make_bench):
     bench = make_bench()
     gifts = [Gift(SOMEBODY, WEI), Gift(SOMEBODY, 700, 1)]
-    return Order(bench.signers, [USD, BTC], silence_s=77, deadline_s=88, gifts=gifts)
+    return Order(bench.signers, [USD, BTC], silence_s=77, deadline_s=88, gifts=gifts, version=2)
 
 
 def test_an_interrupted_deployment_goes_on_and_nothing_happens_twice(deployer, order, monkeypatch):
@@ -155,7 +155,9 @@ def test_the_price_is_known_before_it_is_paid(evm, order):
 
 
 def test_a_token_needs_the_decimals_that_the_exchange_counts(deployer, order):
-    token = deployer.deploy(order.signers, [TokenPlan("USD", "Test dollar", 6, 1)]).tokens[0]
+    token = deployer.deploy(
+        order.signers, [TokenPlan("USD", "Test dollar", 6, 1)], version=2
+    ).tokens[0]
     found = deployer.existing("USD", token.address_bytes, 4)
     assert (found.address, found.scale) == (token.address, 100)
     assert deployer.existing("ETH", bytes(20), 8).scale == 10**10

@@ -26,7 +26,7 @@ def new_evm(tmp_path_factory):
 def test_the_faucet_fills_an_account_up_and_no_further(new_evm):
     signers = [(bls.AnchorKey(anchors.keccak(b"signer")).public, 1)]
     with Deployer(new_evm.url, dev_key(0)) as deployer:
-        deployment = deployer.deploy(signers, [USD, BTC])
+        deployment = deployer.deploy(signers, [USD, BTC], version=2)
     first, second = (ask(new_evm, {"address": NEWCOMER}).json() for _ in range(2))
 
     eth, abi = Web3(Web3.HTTPProvider(new_evm.url)).eth, artifacts.load("TestToken").abi

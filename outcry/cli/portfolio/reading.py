@@ -64,22 +64,7 @@ def _as_owner(options: ValueOptions, work: "Callable[[Viewer, bytes], Awaitable[
 
 
 async def read_holdings(viewer: "Viewer", at: bytes, reference: str | None) -> "OwnerHoldings":
-    """Return all holdings that this client can see.
-
-    Errors: `RefusedByNode` with the code `NOT_FOUND` if the node's release lists no holdings.
-    """
-    from outcry.client.faults import NOT_FOUND, RefusedByNode
-
-    try:
-        return await _visible_holdings(viewer, at, reference)
-    except RefusedByNode as fault:
-        if fault.code == NOT_FOUND:
-            fault.args = ("this node lists no holdings",)
-            fault.advice = "use a node of release 0.4.0 or later, or run: outcry wallet balance"
-        raise
-
-
-async def _visible_holdings(viewer: "Viewer", at: bytes, reference: str | None) -> "OwnerHoldings":
+    """Return all holdings that this client can see."""
     from msgspec.structs import replace
 
     from outcry.client.holdings.ending import after_the_end, has_ended

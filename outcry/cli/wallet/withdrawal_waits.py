@@ -23,7 +23,7 @@ async def announce_wait(trader: "Trader", token: str, amount: str, *, yes: bool)
 
     try:
         wait = await trader.withdrawal_wait(token, amount)
-    except ClientFault:  # an older or unwilling node must not prevent a withdrawal
+    except ClientFault:  # an unwilling node must not prevent a withdrawal
         return 0
     warn(list(_delays(wait, trader.known_tokens.find(token)[1])))
     is_alarmed = wait.window_wait_ms and wait.window and wait.window.alarm_until_ms

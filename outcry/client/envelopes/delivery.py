@@ -174,7 +174,7 @@ class Delivery:
             return faults.RefusedByNode(code, message, advice)
         identity = envelope_id(wire, self._network)
         receipt = self.take_receipt(result, identity, endpoint)
-        last_valid = result.get("last_valid")  # older nodes do not tell
+        last_valid = result.get("last_valid")
         return Submission(identity, last_valid if isinstance(last_valid, int) else 0, receipt)
 
     def take_receipt(self, body: dict[str, Any], identity: bytes, endpoint: str) -> Receipt:

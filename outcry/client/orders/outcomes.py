@@ -311,7 +311,7 @@ class Outcomes(Renewing):
                 fills[fill.order].append(fill)
         parents = await self.account_parent_orders(self.address)
         waiting = await self.account_waiting_orders(self.address)
-        times = {order.time_ms for order in orders} - {0}  # older nodes give no times
+        times = {order.time_ms for order in orders}
         return OrderResult(
             placed=[PlacedOrder(order, fills[order.order]) for order in orders],
             parents=[order for order in parents if order.envelope == envelope],

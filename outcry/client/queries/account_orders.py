@@ -4,13 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from msgspec.structs import asdict
-
 from outcry.answers import orders
 from outcry.answers.activity import AccountFills, AccountFillView
 from outcry.answers.parameters import ROWS_DEFAULT
 from outcry.client import views
-from outcry.client.faults import NOT_FOUND, RefusedByNode
 from outcry.client.markets.known_markets import KnownMarkets
 from outcry.client.transport.pages import all_offers, span_parameters
 from outcry.primitives.secp256k1 import checksum_address
@@ -147,31 +144,19 @@ class AccountOrderQueries:
         """Return an account's fills with their `cause` and `realised` PnL, newest first.
 
         This covers trades, private trades, liquidations, auto-deleveraging and a market's final
-        settlement. Set `isolated` to include isolated subaccounts. Nodes running an older release
-        return only the trades in `market`.
+        settlement. Set `isolated` to include isolated subaccounts.
 
         `after` is a block height. With it or `start_ms`, fills come oldest first and end with a
         whole block, so there can be more than `limit`.
         """
         span = span_parameters(after, start_ms, end_ms)
         symbol = None if market is None else self._known.find(market)[1].symbol
-        try:
-            found = await self._nodes.get(
-                f"/v1/accounts/{checksum_address(address)}/fills",
-                AccountFills,
-                market=symbol,
-                limit=limit,
-                isolated="true" if isolated else None,
-                **span,
-            )
-        except RefusedByNode as fault:
-            if fault.code != NOT_FOUND or symbol is None or set(span.values()) != {None}:
-                raise
-            account = f"0x{address.hex()}"
-            return [
-                AccountFillView(
-                    **asdict(trade), account=account, market=symbol, cause="trade", realised=None
-                )
-                for trade in await self.account_trades(address, symbol, limit=limit)
-            ]
+        found = await self._nodes.get(
+            f"/v1/accounts/{checksum_address(address)}/fills",
+            AccountFills,
+            market=symbol,
+            limit=limit,
+            isolated="true" if isolated else None,
+            **span,
+        )
         return found.fills

@@ -15,18 +15,10 @@ from typing import Final
 import httpx
 import trio
 
-from outcry.answers.blocks import Blocks
-from outcry.answers.history import Horizons, HorizonView
-from outcry.client.faults import (
-    NOT_FOUND,
-    ClientFault,
-    HistoryIncomplete,
-    NodeUnreachable,
-    RefusedByNode,
-)
+from outcry.answers.history import Horizons
+from outcry.client.faults import ClientFault, HistoryIncomplete, NodeUnreachable
 from outcry.client.genesis import verified_genesis
 from outcry.client.transport.http import Nodes
-from outcry.client.views import Status
 from outcry.primitives.evm.endpoints import shown
 from outcry.primitives.runtime.hosts import is_public
 
@@ -41,18 +33,8 @@ Covers = Callable[[Horizons], bool]
 
 
 async def read_horizons(nodes: Nodes) -> Horizons:
-    """Read a node's horizons. Older releases prune all history with their blocks."""
-    try:
-        return await nodes.get("/v1/history", Horizons)
-    except RefusedByNode as fault:
-        if fault.code != NOT_FOUND:
-            raise
-    height = (await nodes.get("/v1/status", Status)).height
-    page = await nodes.get("/v1/blocks", Blocks, **{"from": 1, "to": height, "limit": 1})
-    first = HorizonView(0, 0)
-    if page.blocks and (oldest := page.blocks[0]).height > 1:
-        first = HorizonView(oldest.height + 1, oldest.time_ms + 1)
-    return Horizons(height, first, first, first, first, [])
+    """Read a node's horizons."""
+    return await nodes.get("/v1/history", Horizons)
 
 
 async def may_follow(archive: str, node: str) -> bool:

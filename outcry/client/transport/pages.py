@@ -84,7 +84,7 @@ def _newest_first(claims: list[ClaimView]) -> list[ClaimView]:
 
 
 async def _pages(nodes: Nodes, path: str, shape: type[Page], **later: Any) -> list[Page]:
-    """All pages of a list. The first request has no parameter: older nodes refuse them.
+    """All pages of a list. The first one is an overview, and takes no parameter.
 
     Errors: `NodeMisbehaved` if the list does not end.
     """

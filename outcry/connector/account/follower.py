@@ -143,5 +143,5 @@ class Follower:
         try:
             return msgspec.convert(data, shape)
         except msgspec.ValidationError as error:
-            problem = f"as an older release would, or wrongly ({error})"
+            problem = f"with something unreadable ({error})"
             raise NodeMisbehaved(self._trader.endpoints[0], problem) from None

@@ -5,10 +5,9 @@ from collections.abc import Mapping
 from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
-from outcry.answers.queries import Query, Response
 from outcry.client import amounts
 from outcry.client.amounts import Amount
-from outcry.client.faults import NOT_FOUND, AmountOffGrid, ClientFault, RefusedByNode
+from outcry.client.faults import AmountOffGrid, ClientFault
 from outcry.client.namespace import Namespace, TraderNamespace
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.tokens import PAYOUT_FEES
@@ -34,12 +33,12 @@ class GovernanceViewer(Namespace):
 
     async def parameters(self) -> list[ParameterView]:
         """Return all parameters that proposals can change, with their values and bounds."""
-        found = await self._if_known(queries.PARAMETERS)
-        return await self._with_tokens(found.parameters if found else [])
+        found = await self._query(queries.PARAMETERS)
+        return await self._with_tokens(found.parameters)
 
     async def proposals(self) -> ProposalList:
         """Return the open proposals and the last that have ended, newest first."""
-        found = await self._if_known(queries.PROPOSALS) or ProposalList([], 0)
+        found = await self._query(queries.PROPOSALS)
         await self._with_tokens([item.parameter for one in found.proposals for item in one.changes])
         return found
 
@@ -60,15 +59,6 @@ class GovernanceViewer(Namespace):
         if parameter.token is None:
             return _DENOMINATIONS.get(parameter.unit, _COUNT)
         return self._client.known_tokens.get(parameter.token, _COUNT)
-
-    async def _if_known(self, query: Query[Response]) -> Response | None:
-        """The answer to a query; None from a node of a release without proposals."""
-        try:
-            return await self._query(query)
-        except RefusedByNode as fault:
-            if fault.code != NOT_FOUND:
-                raise
-            return None
 
     async def _with_tokens(self, parameters: list[ParameterView]) -> list[ParameterView]:
         await self._client._learn_tokens(one.token for one in parameters if one.token is not None)

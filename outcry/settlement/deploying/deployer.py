@@ -1,7 +1,7 @@
 """Putting tokens and a vault on a chain, and handing out tokens and gas money.
 
     with Deployer(url, dev_key(0)) as deployer:
-        deployment = deployer.deploy(signers, [TokenPlan("USD", "Test dollar", 6, 100)])
+        deployment = deployer.deploy(signers, [TokenPlan("USD", "Dollar", 6, 100)], guard=guard)
         deployer.mint(deployment, 0, trader, units=1_000_000)
 
 `settlement.deploying.preparation` shows how to know the price first, and to go on after an
@@ -14,6 +14,7 @@ from collections.abc import Sequence
 from msgspec import structs
 
 from outcry.primitives.evm.calldata import calldata
+from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.primitives.runtime.closing import Closing
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement.deploying import preparation
@@ -63,7 +64,7 @@ class Deployer(Closing):
         silence_s: int = preparation.SILENCE_S,
         deadline_s: int = preparation.DEADLINE_S,
         window_s: int = 0,
-        version: int = preparation.VAULT_VERSION,
+        version: int = GUARDED_VERSION,
         guard: preparation.GuardPlan | None = None,
     ) -> Deployment:
         """Deploy a vault, and those of its tokens that are only planned; see `Order`.

@@ -23,7 +23,7 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement.calls import address_created
 from outcry.settlement.deploying.block_rate import WindowBlocks, window_blocks
 from outcry.settlement.deploying.discovery import discover, is_registered, missing_parts, own_block
-from outcry.settlement.deploying.preparation import VAULT_VERSION, GuardPlan, vault_creation
+from outcry.settlement.deploying.preparation import GuardPlan, vault_creation
 from outcry.settlement.deploying.trial import unsound_tokens
 from outcry.settlement.deployment import Deployment
 from outcry.settlement.endpoints import Endpoints
@@ -76,8 +76,8 @@ class Inspection(msgspec.Struct, frozen=True):
     rollup: int
     signers_hash: bytes
     stopped: bool
+    version: int
     unsound: dict[str, str] = {}
-    version: int = VAULT_VERSION
     has_later_tokens: bool = False
     missing: list[str] = []
     guard: GuardPlan | None = None

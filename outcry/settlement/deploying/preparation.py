@@ -1,6 +1,6 @@
 """Prepares a vault's deployment: its specification, and the signed transactions that make it.
 
-    order = Order(signers, [TokenPlan("USD", "Test dollar", 6, 100), existing], silence_s=86_400)
+    order = Order(signers, [TokenPlan("USD", "Test dollar", 6, 100), existing], guard=guard)
     prepared = deployer.prepare(order)     # nothing is sent yet
     deployer.quote(prepared).cost_wei_max
     deployment = deployer.carry_out(prepared)
@@ -32,7 +32,6 @@ PREPARED_FORMAT = "outcry/prepared-deployment/1"
 SIGNERS_MAX = 32
 GUARDED_SIGNERS_MAX = 64
 TOKENS_MAX = 16
-VAULT_VERSION = 2  # the default that released programs rely on; new networks ask for the third
 SILENCE_S = 86_400
 DEADLINE_S = 86_400
 EXTENSION_S = 3 * 86_400
@@ -88,7 +87,7 @@ class Order(msgspec.Struct, frozen=True):
     deadline_s: int = DEADLINE_S
     window_s: int = 0
     gifts: Sequence[Gift] = ()
-    version: int = VAULT_VERSION
+    version: int = GUARDED_VERSION
     guard: GuardPlan | None = None
 
     def __post_init__(self) -> None:

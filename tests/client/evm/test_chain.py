@@ -67,7 +67,7 @@ async def test_a_permit_is_valid_on_a_chain_that_has_made_no_block_for_a_day(
     monkeypatch.setattr(time, "time", lambda: now() - 86_400)
     with local_chain(tmp_path) as url:
         with Deployer(url, dev_key(0)) as deployer:
-            deployment = deployer.deploy([(AnchorKey(NODE_SEED).public, 1)], PLANS)
+            deployment = deployer.deploy([(AnchorKey(NODE_SEED).public, 1)], PLANS, version=2)
             deployer.mint(deployment, 0, wallet.account, 700)
         monkeypatch.setattr(time, "time", now)
 
@@ -98,7 +98,7 @@ async def test_a_token_whose_approvals_must_be_zero_first_is_deposited(
         issue = calldata("issue(address,uint256)", wallet.address, 10**9)
         deployer._wait(deployer._sender.submit(token, issue))
         old = TokenDeployment("OLD", checksum_address(token), 4, 100)
-        deployment = deployer.deploy(signers, [old, bank.deployment.tokens[1]])
+        deployment = deployer.deploy(signers, [old, bank.deployment.tokens[1]], version=2)
     async with client.Chain.connect([bank.url], wallet, genesis_of(deployment)) as chain:
         await chain.approve(0, 5)  # left over from something else
         await chain.deposit(0, 700)
@@ -115,7 +115,7 @@ async def test_a_token_with_the_permit_of_dai_takes_an_approval(
     with Deployer(bank.url, dev_key(0)) as deployer:
         token = deployer._wait(deployer._sender.submit(None, bytes.fromhex(code[2:]))).contract
         dai = TokenDeployment("DAI", checksum_address(token), 4, 100)
-        deployment = deployer.deploy(signers, [dai, bank.deployment.tokens[1]])
+        deployment = deployer.deploy(signers, [dai, bank.deployment.tokens[1]], version=2)
         deployer.mint(deployment, 0, wallet.account, 700)
     async with client.Chain.connect([bank.url], wallet, genesis_of(deployment)) as chain:
         await chain.deposit(0, 700)
@@ -137,7 +137,7 @@ async def test_the_chains_own_coin_needs_no_approval(
     coin = TokenDeployment("ETH", checksum_address(bytes(20)), 18, 10**12)
     with Deployer(bank.url, dev_key(0)) as deployer:
         deployment = deployer.deploy(
-            [(AnchorKey(NODE_SEED).public, 1)], [coin, bank.deployment.tokens[1]]
+            [(AnchorKey(NODE_SEED).public, 1)], [coin, bank.deployment.tokens[1]], version=2
         )
     async with client.Chain.connect([bank.url], funded(), genesis_of(deployment)) as chain:
         before = await chain.token_balance(0)

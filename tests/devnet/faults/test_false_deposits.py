@@ -28,7 +28,7 @@ async def deposit_on(url, signers, first, insurance, account):
 
     def deploy():
         with Deployer(url, dev_key(0)) as deployer:
-            deployment = deployer.deploy(signers, list(PLANS))
+            deployment = deployer.deploy(signers, list(PLANS), version=2)
             giver = Wallet.create()
             deployer.send_gas([giver.account], 10**18)
             deployer.mint(deployment, 1, giver.account, 10**12)

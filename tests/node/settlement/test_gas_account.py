@@ -16,7 +16,7 @@ def chain(tmp_path):
     """A chain with a vault, and an account on it that owns nothing."""
     with local_chain(tmp_path) as url:
         with Deployer(url, dev_key(0)) as deployer:
-            vault = deployer.deploy([(AnchorKey(b"\x0a" * 32).public, 1)], PLANS)
+            vault = deployer.deploy([(AnchorKey(b"\x0a" * 32).public, 1)], PLANS, version=2)
         found = Chain([url], vault, key=b"\x0e" * 32)
         yield url, found
         found.close()

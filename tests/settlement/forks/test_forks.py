@@ -59,7 +59,7 @@ def test_a_network_is_founded_with_gifts_for_new_accounts(evm, vault):
     new, payer = somebody(), new_key(b"founder")
     gifts = [Gift(new, 7), Gift(new, 5, 0), Gift(contract(vault.bench, ACCEPTS), 1)]
     with Deployer(evm.url, payer.secret) as deployer:
-        prepared = deployer.prepare(Order(SIGNERS, [USD], gifts=gifts))
+        prepared = deployer.prepare(Order(SIGNERS, [USD], gifts=gifts, version=2))
         quote = deployer.quote(prepared)
         with pytest.raises(GasMoneyMissing):
             quote.check()
@@ -86,7 +86,7 @@ def test_an_account_with_a_delegation_founds_a_network(vault, served):
     payer, new = delegated(vault.bench, contract(vault.bench, ACCEPTS)), somebody()
     vault.send(b"", payer.address, 10**18)
     with Deployer(served(OneInFlight()), payer.secret) as deployer:
-        deployer.carry_out(deployer.prepare(Order(SIGNERS, [USD], gifts=[Gift(new, 7)])))
+        deployer.carry_out(deployer.prepare(Order(SIGNERS, [USD], gifts=[Gift(new, 7)], version=2)))
         deployer.send_gas([new, new], 1)
     assert vault.bench.web3.eth.get_balance(checksum_address(new)) == 9
 
@@ -102,7 +102,7 @@ def test_a_vault_that_ethereumjs_has_no_room_for_is_refused_before_anything_is_p
         Deployer(url, dev_key(0)) as deployer,
         pytest.raises(VaultTooLarge, match=said),
     ):
-        deployer.prepare(Order(SIGNERS, [USD]))
+        deployer.prepare(Order(SIGNERS, [USD], version=2))
 
 
 def test_the_margin_does_not_lift_a_limit_above_what_osaka_takes():

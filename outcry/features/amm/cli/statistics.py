@@ -44,7 +44,7 @@ def for_people(row: Fields) -> Fields:
 
 @contextmanager
 def if_available() -> Iterator[None]:
-    """Go on without statistics if the node is of an older release, or cannot read its history."""
+    """Go on without statistics if the node cannot read its history."""
     from outcry.client.faults import NodeUnreachable, RefusedByNode
 
     try:

@@ -6,7 +6,7 @@ from typing import Final
 
 from outcry.client import amounts
 from outcry.client.amounts import Amount
-from outcry.client.faults import NOT_FOUND, AmountOffGrid, NodeMisbehaved, RefusedByNode
+from outcry.client.faults import AmountOffGrid, NodeMisbehaved
 from outcry.client.markets.nearest_amount import nearest_amount
 from outcry.client.namespace import Namespace
 from outcry.client.prices.benchmarks import market_pair, read_reference, whole
@@ -60,14 +60,9 @@ class AmmViewer(Namespace):
         self, address: bytes, *, limit: int = queries.ROWS, before: int | None = None
     ) -> list[LiquidityEntryView]:
         """Return an account's payments to and from pools, newest first."""
-        try:
-            found = await self._query(
-                queries.HISTORY, address="0x" + address.hex(), limit=limit, before=before
-            )
-        except RefusedByNode as fault:
-            if fault.code != NOT_FOUND:
-                raise
-            return []
+        found = await self._query(
+            queries.HISTORY, address="0x" + address.hex(), limit=limit, before=before
+        )
         return found.entries
 
     def price_at(self, market: str, tick: int) -> str:

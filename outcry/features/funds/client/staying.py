@@ -1,6 +1,5 @@
 """The shares of funds that a move to the successor leaves behind."""
 
-from outcry.client.faults import NOT_FOUND, RefusedByNode
 from outcry.client.hooks import Staying
 from outcry.client.viewer import Viewer
 from outcry.client.wallet import Wallet
@@ -8,12 +7,7 @@ from outcry.client.wallet import Wallet
 
 async def staying(viewer: Viewer, wallet: Wallet) -> list[Staying]:
     """A wallet's shares of funds. Errors: those of a `ShieldedWallet`."""
-    try:
-        if not any(fund.shares for fund in await viewer.funds.all()):
-            return []
-    except RefusedByNode as fault:
-        if fault.code != NOT_FOUND:
-            raise
+    if not any(fund.shares for fund in await viewer.funds.all()):
         return []
     held = {one.fund.fund: one.shares for one in await viewer.notes.wallet(wallet).fund_holdings()}
     return [

@@ -5,7 +5,7 @@ from typing import Final
 from msgspec.structs import asdict
 
 from outcry.answers.queries import Query, Response
-from outcry.client.faults import NOT_FOUND, NodeMisbehaved, RefusedByNode
+from outcry.client.faults import NodeMisbehaved, RefusedByNode
 from outcry.client.namespace import Namespace
 from outcry.exchange.types.service_prices import ServicePrices
 from outcry.features.pricing.types import queries
@@ -20,7 +20,6 @@ from outcry.features.pricing.types.queries import (
 from outcry.features.pricing.types.terms import units_for
 
 SLIPPAGE_PERCENT: Final = 2  # if a fee rises by more before it is paid: E340
-_NOT_SOLD: Final = (NOT_FOUND, NoPaidServices.code)  # an older release has no such route
 
 
 class PricingViewer(Namespace):
@@ -86,6 +85,6 @@ class PricingViewer(Namespace):
         try:
             return await self._query(query, **parameters)
         except RefusedByNode as fault:
-            if fault.code not in _NOT_SOLD:
+            if fault.code != NoPaidServices.code:
                 raise
             return None

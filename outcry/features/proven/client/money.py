@@ -275,7 +275,7 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
             return None
 
         waiting.on_step(f"withdrawing {moved} from the signed ledger")
-        with suppress(ClientFault):  # an older node gives no estimate
+        with suppress(ClientFault):  # the estimate is not needed to withdraw
             wait = await client.withdrawal_wait(terms.symbol, amounts.text(action.units, terms))
             if minutes := wait.wait_ms // 60_000:
                 waiting.on_step(f"a withdrawal of this size takes about {minutes:,} minutes")

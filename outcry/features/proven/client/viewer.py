@@ -1,13 +1,12 @@
 """Reading proven markets. All of it is one node's word."""
 
 from collections.abc import AsyncIterator, Sequence
-from http import HTTPStatus
 from typing import TYPE_CHECKING, Literal
 
 import msgspec
 
 from outcry.client.amounts import Amount, Grid
-from outcry.client.faults import NodeMisbehaved, RefusedByNode, UnknownSymbol
+from outcry.client.faults import NodeMisbehaved, UnknownSymbol
 from outcry.client.markets.words import market_symbol
 from outcry.client.namespace import Namespace
 from outcry.client.prices.benchmarks import check_order, signed_lots
@@ -172,12 +171,7 @@ class ProvenViewer(Namespace):
     async def _staying(self, wallet: "Wallet", /) -> "list[Staying]":
         from outcry.client.hooks import Staying
 
-        try:
-            accounts = await self.accounts_of(wallet.account)
-        except RefusedByNode as fault:
-            if fault.status != HTTPStatus.NOT_FOUND:  # as from a node of an earlier release
-                raise
-            return []
+        accounts = await self.accounts_of(wallet.account)
         has_money = any(one.free or one.reserved for own in accounts for one in own.balances)
         return [Staying("the proven ledger has tokens", ["outcry state exit"])] if has_money else []
 

@@ -8,7 +8,7 @@ from outcry.answers.queries import Query
 from outcry.answers.takeover import TakeoverView
 from outcry.client import amounts
 from outcry.client.base_viewer import ROWS_DEFAULT
-from outcry.client.faults import NOT_FOUND, RefusedByNode
+from outcry.client.faults import RefusedByNode
 from outcry.client.namespace import Namespace
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.staking.types import queries
@@ -133,15 +133,12 @@ class StakingViewer(Namespace):
         return (await self._query(queries.DELEGATIONS, address="0x" + address.hex())).delegations
 
     async def _query_stakes(self, query: Query[Response], **parameters: object) -> Response:
-        """A query that nodes of earlier releases do not know. Errors: `NoDelegation`."""
+        """A query about stakes. Errors: `NoDelegation`."""
         try:
             return await self._query(query, **parameters)
         except RefusedByNode as fault:
-            is_unknown = fault.code == NOT_FOUND and query is queries.STAKING
-            if is_unknown or fault.code == NoDelegation.code:
+            if fault.code == NoDelegation.code:
                 raise NoDelegation from None
-            if fault.code == NOT_FOUND:
-                await self.overview()
             raise
 
     async def check_funds(self, address: bytes, units: int) -> None:
