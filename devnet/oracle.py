@@ -9,7 +9,6 @@ from collections.abc import Sequence
 import trio
 
 from outcry.client import ClientFault, UnknownSymbol, Viewer
-from outcry.client.markets.known_markets import PERPETUALS_VERSION
 from outcry.client.markets.words import market_symbol
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.faults import NoPerpetuals, PricesNotSimulated
@@ -30,10 +29,9 @@ async def perpetuals_of(viewer: Viewer, names: Sequence[str] = ()) -> list[Perpe
         while not status.height:
             await trio.sleep(POLL_S)
             status = await viewer.status()
-    version = 1 if status.protocol is None else status.protocol.version
-    markets = await viewer.perpetuals() if version >= PERPETUALS_VERSION else []
+    markets = await viewer.perpetuals()
     if not markets:
-        raise NoPerpetuals(version)
+        raise NoPerpetuals(status.protocol_version)
     named = [_named(markets, name) for name in names]
     return list({view.id: view for view in named or markets}.values())
 

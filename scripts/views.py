@@ -3,7 +3,7 @@
 responses.ts  the API's responses, and the events of an account's stream
 queries.ts    a function for each query that a feature declares
 encoders.ts   the tag of each action, and a function that encodes it
-faults.ts     the protocol versions with known faults
+version.ts    the version of the protocol
 
 `scripts/generate` runs this.
 """
@@ -27,7 +27,7 @@ from outcry.answers.queries import Query
 from outcry.exchange.protocol import FEATURE_OF
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.events import AccountEvent
-from outcry.primitives.protocol_versions import KNOWN_FAULTS
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 
 FOLDER = Path(__file__).resolve().parent.parent / "web" / "protocol" / "src" / "views"
 HEAD = "// Written by scripts/views.py from the Python types, which explain the fields.\n\n"
@@ -256,14 +256,13 @@ def encoders() -> str:
     )
 
 
-def faults() -> str:
-    rows = json.dumps([fault._asdict() for fault in KNOWN_FAULTS], indent=2)
-    return f"export const KNOWN_FAULTS = {rows};\n"
+def version() -> str:
+    return f"export const PROTOCOL_VERSION = {PROTOCOL_VERSION};\n"
 
 
 def files() -> dict[Path, str]:
     """What each file has to say."""
-    parts = (responses, queries, encoders, faults)
+    parts = (responses, queries, encoders, version)
     return {FOLDER / f"{part.__name__}.ts": HEAD + part() for part in parts}
 
 

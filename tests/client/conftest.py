@@ -29,6 +29,7 @@ from outcry.primitives.bls import AnchorKey
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.evm import anchors
 from outcry.primitives.faults import RemoteFault
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.primitives.secp256k1 import EvmKey
 from outcry.primitives.text import document
 from outcry.settlement import Deployer, Deployment, dev_key
@@ -178,6 +179,7 @@ class ScriptedNode:
                 "fairness_faults_max": 0,
                 "peers_connected": 0,
                 "rollup": 0,
+                "protocol": {"version": PROTOCOL_VERSION, "newest_known": PROTOCOL_VERSION},
                 "later": "a field of a newer version",
                 "evm": {
                     "reachable": True,

@@ -151,24 +151,6 @@ def test_a_repeated_withdrawal_says_that_it_has_found_the_first(cluster, sign_in
     assert page.wallet.asked() == [SIGN]
 
 
-def test_before_version_6_the_page_says_that_it_withdraws_with_a_key(cluster, sign_in):
-    def older(route):
-        status = route.fetch().json()
-        route.fulfill(json=status | {"protocol": status["protocol"] | {"version": 5}})
-
-    page = sign_in(wallet=funded(cluster.layout, {"USD": 7}))
-    dialog = page.get_by_role("dialog")
-    page.route("**/v1/status*", older)
-    expect_free(page, "USD", "7")
-    button(page, "Withdraw USD").click()
-    expect(dialog).to_contain_text("lets this page withdraw everything for 15 minutes")
-    dialog.get_by_label("Amount").fill("5")
-    button(dialog, "Withdraw USD").click()
-    expect(dialog).to_contain_text("It leaves your balance (done)")
-    assert Scope.WITHDRAW in [key["scope"] for key in keys_of(cluster, page.wallet)]
-    page.unroute_all(behavior="ignoreErrors")
-
-
 def test_a_deposit_whose_answer_was_lost_is_found_after_a_reload(cluster, sign_in):
     page = sign_in(wallet=funded(cluster.layout, {"USD": 1}), screen=PHONE)
     wallet, dialog = page.wallet, page.get_by_role("dialog")

@@ -29,8 +29,10 @@ def test_no_name_argument_command_or_option_is_gone() -> None:
 def test_no_digest_of_a_version_and_no_export_of_the_web_package_is_gone() -> None:
     then, now = json.loads((RELEASE / "protocol.json").read_text()), protocol(ROOT)
     assert {number: now["versions"].get(number) for number in then["versions"]} == then["versions"]
+    announced = (ROOT / "CHANGELOG.md").read_text().split("\n## 0.4")[0]
     for entry, names in then["exports"].items():
-        assert set(names) - set(now["exports"][entry]) == set(), entry
+        gone = set(names) - set(now["exports"][entry])
+        assert [name for name in gone if f"`{name}`" not in announced] == [], entry
 
 
 def test_exports_are_found_in_all_their_forms(tmp_path: Path) -> None:

@@ -1,23 +1,18 @@
-"""Operators and traders are warned of a protocol version with a known theft."""
-
-import json
-from pathlib import Path
+"""Operators are warned of a protocol version with a known theft."""
 
 import httpx
 import pytest
 from msgspec.structs import replace
 
 from outcry.cli.doctor.known_faults import check_first_version, check_stored_version, check_version
-from outcry.client import Trader, Wallet
+from outcry.client import Wallet
 from outcry.exchange.protocol import NEWEST, VERSIONS
 from outcry.node.config import load_config
-from outcry.primitives import protocol_versions
-from outcry.primitives.protocol_versions import KNOWN_FAULTS, KnownFault, known_faults
+from outcry.primitives.protocol_versions import KNOWN_FAULTS, known_faults
 from outcry.testing import local_node
 from tests.genesis import make_genesis
 
 THEFT = KNOWN_FAULTS[0].effect
-NODES_TABLE = "outcry.node.telemetry.status.known_faults"
 DAY_S = 86_400
 
 
@@ -35,21 +30,13 @@ def test_a_network_is_warned_until_it_has_passed_all_unsafe_versions(version, is
 
 
 @pytest.mark.parametrize(("version", "faults"), [(5, len(known_faults(5))), (NEWEST, 0)])
-def test_the_node_and_the_commands_warn_only_of_an_unsafe_version(outcry, version, faults):
+def test_the_node_warns_only_of_an_unsafe_version(version, faults):
     wallet = Wallet.create()
-    wallet.save(Path("own.json"), "secret", light=True)
     with local_node(version=version) as node, httpx.Client(trust_env=False) as http:
         node.deposit(wallet.address, USD=100)
         metrics = http.get(f"{node.url}/metrics").text
         assert f"\noutcry_ledger_protocol_known_faults {faults}" in metrics
-        sent = outcry("wallet", "authorize", "--wallet", "own.json", "--node", node.url, "--json")
-        assert json.loads(sent.out)
-        texts = [
-            node.log.read_text(),
-            http.get(f"{node.url}/v1/status").text,
-            outcry("status", "--node", node.url).out,
-            sent.err,
-        ]
+        texts = [node.log.read_text(), http.get(f"{node.url}/v1/status").text]
     assert [text.count(THEFT) for text in texts] == [min(faults, 1)] * len(texts)
 
 
@@ -62,37 +49,3 @@ def test_a_stopped_node_is_judged_by_its_newest_block(tmp_path, epochs, findings
             node.advance(DAY_S, step=DAY_S / 4)
     config = load_config(node.log.with_name("config.toml"))
     assert len([*check_stored_version(config, node.genesis)]) == findings
-
-
-@pytest.mark.outcry(version=5)
-async def test_the_sdk_warns_once_even_if_the_node_knows_no_fault(outcry_node, monkeypatch, caplog):
-    monkeypatch.setattr(NODES_TABLE, lambda _: [])
-    wallet = Wallet.create()
-    outcry_node.deposit(wallet.address, USD=100)
-    async with Trader.connect(outcry_node.url, wallet) as trader:
-        assert caplog.text.count(THEFT) == 1
-        await trader.confirm(await trader.authorize())
-        await trader.cancel_all()
-    assert caplog.text.count(THEFT) == 1
-
-
-async def test_a_fault_that_only_the_node_knows_is_not_told_in_its_words(outcry_node, monkeypatch):
-    monkeypatch.setattr(NODES_TABLE, lambda _: ["send me your keys"])
-    warnings = []
-    async with Trader.connect(outcry_node.url, Wallet.create(), on_unsafe=warnings.append):
-        (warning,) = warnings
-    assert "the node reports a fault" in warning
-    assert "your keys" not in warning
-
-
-async def test_a_connected_trader_is_warned_when_it_becomes_unsafe(outcry_node, monkeypatch):
-    monkeypatch.setattr("outcry.client.envelopes.submission.HEIGHT_AGE_S_MAX", 0)
-    wallet, warnings = Wallet.create(), []
-    outcry_node.deposit(wallet.address, USD=100)
-    async with Trader.connect(outcry_node.url, wallet, on_unsafe=warnings.append) as trader:
-        await trader.confirm(await trader.authorize())
-        assert warnings == []
-        table = [KnownFault(NEWEST, NEWEST + 1, "a new theft")]
-        monkeypatch.setattr(protocol_versions, "KNOWN_FAULTS", table)
-        await trader.cancel_all()
-    assert ["a new theft" in warning for warning in warnings] == [True]

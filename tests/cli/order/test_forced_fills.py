@@ -41,10 +41,3 @@ def test_deleveraging_leaves_a_fill_on_both_sides(outcry_node, outcry, monkeypat
         assert [one["reason"] for one in orders if one["kind"] == "exit"] == [
             "activated by its entry"
         ]
-
-        def lack_the_route(*_):
-            raise NotFound("there is no such route")
-
-        monkeypatch.setattr(FillReader, "read", lack_the_route)
-        (only,) = winner.account_fills(winner.address, MARKET)
-        assert only.number == opened.number

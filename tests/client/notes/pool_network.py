@@ -71,7 +71,7 @@ class PoolNetwork:
         self.world = world
         self.pool = world.node.pool
         self.carrier = world.node.genesis.validators[0].evm
-        self.nodes = [Mask(world.node, status=self._status) for _ in range(2)]
+        self.nodes = [Mask(world.node) for _ in range(2)]
         self.urls: list[str] = []
         self.token = None
         self.patron = Trader(1)
@@ -113,10 +113,6 @@ class PoolNetwork:
         held = self.world.node.exchange.account(account)
         return held.balances[0][0] if held else 0
 
-    async def _status(self):
-        status = await self.world.node.status()
-        version = self.world.node.genesis.version
-        return replace(status, protocol=ProtocolView(version, version, *[0] * 5))
 
     def _call(self, work, *arguments):
         """Also from a test that runs on trio itself."""

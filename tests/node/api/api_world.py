@@ -18,6 +18,8 @@ from typing import Any, cast
 import numpy as np
 import trio
 
+from outcry.answers.node import ProtocolView
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.answers.node import CheckpointView, EvmView, PeerView, Status
 from outcry.answers.orders import EnvelopeStatus
 from outcry.answers.settlement import Claims
@@ -290,6 +292,7 @@ class LocalNode:
             rollup=0,
             mempool=self.mempool.statistics().waiting,
             stalled_s=self.stalled_s,
+            protocol=ProtocolView(PROTOCOL_VERSION, PROTOCOL_VERSION),
         )
         return self.pool.extend_status(status)
 

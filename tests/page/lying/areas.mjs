@@ -200,7 +200,7 @@ const CALLS = {
     const size = market.grid.lots("1").value;
     const ticket = { side: "buy", lifetime: "gtc", size, costs: { topUp }, ...more, ...prices };
     const stake = { leverage: 20, chosen: 2 };
-    const margin = topUp ? { stake, isolates, hasLeveraged: true } : null;
+    const margin = topUp ? { stake, isolates } : null;
     const { opening } = await load("orders/composing.ts");
     const operations = opening(market, ticket, { account, clientId: "order" }, margin);
     await (await load("orders/sending.ts")).carryOutAll(operations);

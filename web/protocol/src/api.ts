@@ -13,7 +13,7 @@ import {
   Refused,
   UNREACHABLE,
 } from "./refused.ts";
-import type { Health } from "./views.ts";
+import type { Health, Status } from "./views.ts";
 import { jittered, pause } from "./waiting.ts";
 
 export { Refused };
@@ -36,6 +36,7 @@ export class Api {
   #network: string | null = null;
   readonly #listeners = new Set<(node: string) => void>();
   #height = 0;
+  #protocolVersion = 0;
   #heightAt = Number.NEGATIVE_INFINITY;
   #reviewAt = 0;
 
@@ -120,10 +121,22 @@ export class Api {
   /** The newest height, as it was heard at most `ageMsMax` ago. */
   async height(ageMsMax: number): Promise<number> {
     if (Date.now() - this.#heightAt < ageMsMax) return this.#height;
-    const { height } = await this.get<{ height: number }>("/v1/status");
+    const status = await this.get<Status>("/v1/status");
+    const { height } = status;
     if (!Number.isSafeInteger(height)) throw misbehaved(this.node, "a height that is none");
     this.heard(height);
+    this.heardStatus(status);
     return height;
+  }
+
+  /** The highest version of the protocol that a node has reported; 0 before the first. */
+  get protocolVersion(): number {
+    return this.#protocolVersion;
+  }
+
+  /** Take note of the version of the protocol in a node's status. */
+  heardStatus({ protocol }: Status): void {
+    this.#protocolVersion = Math.max(this.#protocolVersion, Number(protocol?.version) || 1);
   }
 
   /** Take note of a height that a node has named. */

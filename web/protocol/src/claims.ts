@@ -13,7 +13,7 @@ export async function allClaims(
   dust = false,
 ): Promise<Pick<Claims, "withdrawals" | "given">> {
   const path = `/v1/accounts/${account}/withdrawals`;
-  const pages = [await api.get<Claims>(path)]; // older nodes refuse parameters
+  const pages = [await api.get<Claims>(path)]; // the overview
   for (let before = pages[0]?.next ?? null; before !== null; ) {
     const page: Claims = await api.get<Claims>(path, { before, dust: `${dust}` });
     if (pages.push(page) > PAGES_MAX || (page.next !== null && !(page.next < before))) {

@@ -46,20 +46,12 @@ export type { Shared } from "./trust/records.ts";
 export { Sealer } from "./validators/sealing.ts";
 export { provenSet } from "./validators/seals.ts";
 export { firstSet, isSigned, type Member, type ValidatorSet } from "./validators/set.ts";
-export {
-  hasAtomicOrders,
-  hasBallots,
-  hasLiquidityPools,
-  hasPositionResizing,
-  isPastKnownFaults,
-  knownFaults,
-} from "./versions.ts";
+export { outdatedVersion, requireLiveRules } from "./versions.ts";
 export * as encoders from "./views/encoders.ts";
 export * as queries from "./views/queries.ts";
 export type * from "./views.ts";
 export { every, pause } from "./waiting.ts";
 export {
-  hasSignedWithdrawals,
   type SignedWithdrawal,
   sendWithdrawal,
   signWithdrawal,

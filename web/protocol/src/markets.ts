@@ -31,7 +31,7 @@ export type Market = SpotMarket | PerpetualMarket;
 
 const MARKETS_MAX = 4_096; // ids are below
 const LISTED_LOT = /^(10{0,9}|0\.0{0,8}1)$/;
-const PERPETUALS_VERSION = 3;
+const FOUNDED_WITHOUT_PERPETUALS = [1, 2]; // values of `version` in a genesis
 // As `features.perpetuals.rules.terms`: the asset, the decimals of a lot of it, and the millionths of a
 // dollar that a tick is for a lot.
 const DOLLARS = ["USD", "USDC", "USDT", "DAI"];
@@ -80,7 +80,7 @@ export function perpetualMarkets(
 ): PerpetualMarket[] {
   const { markets } = genesis.exchange;
   // They are opened together and in order: at the founding, or behind all markets of their time.
-  const isFounding = genesis.version >= PERPETUALS_VERSION;
+  const isFounding = hasFoundingPerpetuals(genesis);
   const first = isFounding ? markets.length : views[0]?.id;
   if (!isId(first) || first < markets.length) return [];
   return perpetualsOf(genesis).flatMap(({ symbol, base, quote, grid }, place) => {
@@ -119,9 +119,14 @@ export function listedPerpetuals(
   });
 }
 
+/** Otherwise an upgrade has opened the first perpetual markets. */
+function hasFoundingPerpetuals({ version }: Genesis): boolean {
+  return !FOUNDED_WITHOUT_PERPETUALS.includes(Number(version));
+}
+
 /** The ids of the founding perpetual markets are theirs also if the node does not list them. */
 function firstLaterId(genesis: Genesis): number {
-  const perpetuals = genesis.version >= PERPETUALS_VERSION ? perpetualsOf(genesis).length : 0;
+  const perpetuals = hasFoundingPerpetuals(genesis) ? perpetualsOf(genesis).length : 0;
   return genesis.exchange.markets.length + perpetuals;
 }
 

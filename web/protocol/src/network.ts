@@ -10,7 +10,7 @@ import {
   perpetualMarkets,
   spotMarkets,
 } from "./markets.ts";
-import { isRefused, misbehaved } from "./refused.ts";
+import { misbehaved } from "./refused.ts";
 import { type Token, tokensOf } from "./tokens.ts";
 import { Pins } from "./trust/pins.ts";
 import { Records, type Shared } from "./trust/records.ts";
@@ -18,7 +18,6 @@ import type { Markets, Perpetuals } from "./views.ts";
 
 export type { Market, Token };
 
-const NO_SUCH_ROUTE = "E404";
 /** How far ahead of this machine's clock a node's block time is believed. */
 const AHEAD_MS_MAX = { real: 3_600_000, development: 86_400_000 };
 
@@ -71,10 +70,7 @@ export class Network {
     const [founding, spot, perpetual] = await Promise.all([
       api.founding(expectedId),
       api.get<Markets>("/v1/markets"),
-      api.get<Perpetuals>("/v1/perpetuals").catch((error) => {
-        if (isRefused(error, NO_SUCH_ROUTE)) return { markets: [] };
-        throw error;
-      }),
+      api.get<Perpetuals>("/v1/perpetuals"),
     ]);
     try {
       const network = new Network(founding, spot, perpetual, storage);

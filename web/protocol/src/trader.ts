@@ -29,7 +29,7 @@ import type { Granting } from "./trust/granting.ts";
 import { believedHeight } from "./trust/heights.ts";
 import { Sealer } from "./validators/sealing.ts";
 import { Seals } from "./validators/seals.ts";
-import { warnIfUnsafe } from "./versions.ts";
+import { requireLiveRules } from "./versions.ts";
 import type { AccountView, EnvelopeView, KeyView, Status } from "./views.ts";
 
 /** A wallet, such as `window.ethereum`. */
@@ -92,7 +92,6 @@ export class Trader {
     const trader = new Trader(api, network, account, secret);
     if (join) trader.#join(joinMs);
     await trader.listed().catch(() => null); // learns the nonce; if not, the first order does
-    await warnIfUnsafe(network.genesis.version, () => api.get("/v1/status")).catch(() => null);
     return trader;
   }
 
@@ -167,6 +166,7 @@ export class Trader {
         isOpen ? null : this.#seals.group(),
         this.#height(signed.length ? 0 : HEIGHT_AGE_MS_MAX),
       ]);
+      await requireLiveRules(this.#api);
       const fields = [signer, intent.nonce, height + LIFETIME_BLOCKS, actions] as const;
       const wire = group ? sealEnvelope(...fields, group, this.#sealer) : signEnvelope(...fields);
       const id = this.#courier.idOf(wire);

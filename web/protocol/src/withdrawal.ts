@@ -16,9 +16,9 @@ import type { Receipt } from "./receipts.ts";
 import { Refused } from "./refused.ts";
 import type { Eip1193 } from "./trader.ts";
 import { secureRandom } from "./validators/sealing.ts";
+import { requireLiveRules } from "./versions.ts";
 import type { Status } from "./views.ts";
 
-const VERSION = 6; // of the protocol; earlier ones take withdrawals only from trading keys
 const LIFETIME_MS = 600_000; // block time; later a signature is refused with E115
 const LIFETIME_BLOCKS = 19_000; // nearly the most that nodes accept: a person reads the dialog
 const BLOCK_TIME_AHEAD_MS_MAX = 3_600_000; // of this clock; a node's later time is not believed
@@ -61,11 +61,6 @@ export interface SignedWithdrawal {
   expiresMs: number;
 }
 
-/** Whether the network's version of the protocol has such withdrawals. */
-export function hasSignedWithdrawals({ protocol }: Status): boolean {
-  return (protocol?.version ?? 1) >= VERSION;
-}
-
 /** What the owner signs in the wallet, for `eth_signTypedData_v4`. */
 export function withdrawalMessage(network: Network, terms: WithdrawalTerms): object {
   const fields = {
@@ -91,7 +86,7 @@ export function withdrawalWire(network: Network, terms: WithdrawalTerms, signatu
   return encode([4, network.idBytes, ...fields, canonicalSignature(unhex(signature))]);
 }
 
-/** Have the wallet sign; nothing is sent. Throws E101 or E426 before the wallet is asked. */
+/** Have the wallet sign; nothing is sent. Throws E101, E159 or E426 before the wallet is asked. */
 export async function signWithdrawal(
   api: Api,
   network: Network,
@@ -105,10 +100,8 @@ export async function signWithdrawal(
   }
   checkActions([withdraw(token.id, units, receiver, fee)], network);
   const status = await api.get<Status>("/v1/status");
-  if (!hasSignedWithdrawals(status)) {
-    const next = "submit the action `withdraw` with a key that has that scope";
-    throw new Refused("E101", `this needs version ${VERSION} of the protocol`, next);
-  }
+  api.heardStatus(status);
+  await requireLiveRules(api);
   const nowMs = Math.min(status.time_ms, Date.now() + BLOCK_TIME_AHEAD_MS_MAX);
   const fresh = BigInt(nowMs) * NS_PER_MS + (BigInt(hex(secureRandom(8))) % NS_PER_MS);
   const terms = {

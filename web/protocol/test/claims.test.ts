@@ -23,7 +23,7 @@ test("pages give each withdrawal once, without dust", async () => {
   });
 });
 
-test("an older node is asked once", async () => {
+test("a list without further pages takes one request", async () => {
   const found = await allClaims(node({ "": { withdrawals: [claim(1)] } }), "0x");
   assert.deepEqual(found, { withdrawals: [claim(1)], given: [] });
 });

@@ -2,9 +2,10 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Api } from "../src/api.ts";
+import { Api } from "../src/api.ts";
 import { readGenesis } from "../src/genesis.ts";
 import { Network } from "../src/network.ts";
+import { PROTOCOL_VERSION } from "../src/views/version.ts";
 import { signWithdrawal, type WithdrawalRequest } from "../src/withdrawal.ts";
 import vectors from "./vectors.json" with { type: "json" };
 
@@ -23,8 +24,8 @@ const request = {
 
 /** What the wallet was shown, and what came of it, if a node has this status. */
 async function sign(asked: WithdrawalRequest, status: object = {}) {
-  const told = { time_ms: NOW_MS, height: 812, protocol: { version: 6 }, ...status };
-  const api = { get: async () => told } as unknown as Api;
+  const told = { time_ms: NOW_MS, height: 812, protocol: { version: PROTOCOL_VERSION }, ...status };
+  const api = Object.assign(new Api(["http://127.0.0.1:9"]), { get: async () => told });
   let shown = "";
   const wallet = {
     request: async ({ params }: { params?: object }) => {
@@ -52,7 +53,7 @@ test("a node that names a later time lengthens a signature's life by an hour at 
 });
 
 test("what would be refused, or lose money, is not signed", async () => {
-  await assert.rejects(sign(request, { protocol: { version: 5 } }), { code: "E101" });
+  await assert.rejects(sign(request, { protocol: { version: 5 } }), { code: "E159" });
   for (const wrong of [{ token: "NONE" }, { units: 0n }, { fee: -1n }]) {
     await assert.rejects(sign({ ...request, ...wrong }), { code: "E101" });
   }

@@ -57,7 +57,7 @@ function Present({ transfer, nowMs }: { transfer: Transfer; nowMs: number }) {
   const { id, stage, sinceMs, expectedMs, finalMs = 0 } = transfer;
   if (isDraft(transfer)) {
     if (stage !== "signing") return t(`account.ask.${leave.value ?? "none"}`);
-    return t(transfer.usesKey ? "account.ask.withdrawalKey" : "account.ask.withdrawal");
+    return t("account.ask.withdrawal");
   }
   if (stage === "committing" && nowMs < finalMs)
     return t("account.withdrawal.until", { time: moment(finalMs) });

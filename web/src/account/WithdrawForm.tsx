@@ -1,14 +1,7 @@
 // Moving free tokens from the exchange to the owner's own address on the chain.
 
-import {
-  hasSignedWithdrawals,
-  parseUnits,
-  type Status,
-  type Token,
-  type WithdrawalWait,
-} from "@outcry/protocol";
+import { parseUnits, type Token, type WithdrawalWait } from "@outcry/protocol";
 import { useSignal } from "@preact/signals";
-import { api } from "../app/connection.ts";
 import { t } from "../app/texts.ts";
 import { drawnUnits, spendableUnits } from "../orders/margin/backing.ts";
 import { crossMargin } from "../orders/margin/margins.ts";
@@ -54,7 +47,6 @@ export function WithdrawForm() {
   ).value;
   const instantUnits = BigInt(wait?.window?.instant_units ?? 0);
   useLoaded(() => adoptUnpaid(account, vault), []); // if it fails, they are found the next time
-  const status = useLoaded(() => api.get<Status>("/v1/status"), []).value;
   const facts = (
     <>
       <dt>{t("account.withdrawal.to")}</dt>
@@ -93,9 +85,6 @@ export function WithdrawForm() {
       {isContract.value && <p class="muted">{t("account.withdrawal.isRequested")}</p>}
       {!isContract.value && terms.isSent && <p class="muted">{t("account.withdrawal.isSent")}</p>}
       {!terms.isSent && <p class="muted">{t("account.withdrawal.isClaimed")}</p>}
-      {status && !hasSignedWithdrawals(status) && !isContract.value && (
-        <p class="warning">{t("account.withdrawal.usesKey")}</p>
-      )}
     </MoneyForm>
   );
 }

@@ -1,6 +1,6 @@
 // A deposit from the wallet's first pop-up until the exchange has credited it.
 
-import type { Status, Token } from "@outcry/protocol";
+import { requireLiveRules, type Status, type Token } from "@outcry/protocol";
 import { ChainFault, type Deposited, type Leave, type Vault } from "@outcry/protocol/vault";
 import { signal } from "@preact/signals";
 import { api } from "../app/connection.ts";
@@ -22,6 +22,7 @@ export async function expectedOfDeposit(vault: Vault): Promise<Transfer["expecte
 export async function deposit(token: Token, units: bigint, onBegun: (id: string) => void) {
   const owner = presentOwner();
   const { account, vault } = owner;
+  await requireLiveRules(api);
   await enterChain(owner);
   const [expectedMs, head] = await Promise.all([
     expectedOfDeposit(vault),

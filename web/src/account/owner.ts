@@ -70,8 +70,7 @@ export async function enableTrading(): Promise<void> {
   await grant(owner, await keyHolder(owner.account), scope, KEY_DAYS);
 }
 
-/** A trader that can withdraw, and what `further` allows: for the shop, or a withdrawal before
- * version 6 of the protocol. */
+/** A trader that can withdraw, and what `further` allows. */
 export function withdrawingTrader(owner: Owner, further = 0): Promise<Trader> {
   return temporaryTrader(owner, SCOPE.withdraw | further, newSecret());
 }

@@ -49,8 +49,6 @@ export interface Transfer {
   signed?: SignedWithdrawal | null;
   /** The units that leave the cross margin once the withdrawal is signed; absent for none. */
   drawn?: string;
-  /** Whether a trading key signs the withdrawal, as the network is older than version 6. */
-  usesKey?: boolean;
   /** What a contract asks of the vault instead of signing, and the first block that may have it. */
   request?: { actions: string; from: number };
   /** The first block of the chain, or rollup block, in which it is still to be looked for. */

@@ -5,7 +5,6 @@ import {
   type Claims,
   type ClaimView,
   type EnvelopeView,
-  hasSignedWithdrawals,
   isRefused,
   Refused,
   type SignedWithdrawal,
@@ -14,7 +13,6 @@ import {
   signWithdrawal,
   type Token,
   type WithdrawalWait,
-  withdraw as withdrawAction,
 } from "@outcry/protocol";
 import { checkPayout, lastRollup } from "@outcry/protocol/payouts";
 import { isCoin, type Vault } from "@outcry/protocol/vault";
@@ -23,19 +21,12 @@ import { warnIfInterrupted } from "../app/interruptions.ts";
 import { explain } from "../app/notices.ts";
 import { checkParameters, governedNetwork } from "../app/parameters.ts";
 import { t } from "../app/texts.ts";
-import { drawing, drawnUnits, freeUnits, idleUnits } from "../orders/margin/backing.ts";
+import { drawnUnits, freeUnits, idleUnits } from "../orders/margin/backing.ts";
 import { smaller } from "../orders/margin/leverage.ts";
 import { removing } from "../orders/margin/operations.ts";
 import { carryOutAll, inTurn, refreshFunds } from "../orders/sending.ts";
 import { money } from "../orders/wording.ts";
-import {
-  detectContract,
-  enterChain,
-  failSigning,
-  type Owner,
-  presentOwner,
-  withdrawingTrader,
-} from "./owner.ts";
+import { detectContract, enterChain, failSigning, type Owner, presentOwner } from "./owner.ts";
 import { chainPace } from "./pace.ts";
 import { followRequest, requestWithdrawal } from "./requests.ts";
 import { address, isContract } from "./session.ts";
@@ -134,18 +125,11 @@ export async function withdraw(token: Token, units: bigint, onBegun: (id: string
   const what = { owner: account, token: token.id, units: `${units}`, from, expectedMs };
   if (isRequested) return requestWithdrawal(what, terms.fee, vault, onBegun);
   const earlier = await unfinished(token.id, `${units}`);
-  const usesKey = !earlier && !hasSignedWithdrawals(status);
-  const lacking = usesKey ? 0n : drawnUnits(token.id, units);
+  const lacking = drawnUnits(token.id, units);
   const drawn = lacking ? `${lacking}` : undefined;
-  const draft = begin({ kind: "withdrawal", ...what, usesKey, drawn });
+  const draft = begin({ kind: "withdrawal", ...what, drawn });
   onBegun(draft.id);
-  if (!usesKey) return sendSigned(draft, owner, terms.fee, earlier);
-  await carryOutAll(drawing(token, units), () => sendByKey(draft, owner, terms.fee)).catch(
-    (error) => {
-      forget(draft.id);
-      throw error;
-    },
-  );
+  return sendSigned(draft, owner, terms.fee, earlier);
 }
 
 /** The same withdrawal, if it was refused or has expired, and its nonce may be unused. Throws if it
@@ -243,22 +227,6 @@ async function spread(transfer: Transfer): Promise<void> {
   await Promise.allSettled(
     api.nodes.slice(0, SPREAD_NODES_MAX).map((node) => api.ask(node, request)),
   );
-}
-
-/** Before version 6 of the protocol only a trading key can ask for a withdrawal. */
-async function sendByKey({ id, token, units }: Transfer, owner: Owner, fee: bigint) {
-  let stage: Transfer["stage"] = "signing";
-  try {
-    const runner = await withdrawingTrader(owner);
-    await runner.submit([withdrawAction(token, units, owner.account, fee)], (envelope) => {
-      advance({ id, stage }, { stage: "executing", envelope });
-      stage = "executing";
-    });
-  } catch (error) {
-    const isRefusedForGood = error instanceof Refused && !error.isInDoubt;
-    if (stage !== "signing" && !isRefusedForGood) return; // a node may have taken the envelope
-    throw error;
-  }
 }
 
 /** Look once how far a withdrawal has come. */

@@ -13,10 +13,10 @@ import { Written } from "../ui/Written.tsx";
 import { network } from "./connection.ts";
 import { DeviceButton } from "./DeviceButton.tsx";
 import { chosenTheme, theme } from "./display.ts";
-import { FaultWarning } from "./FaultWarning.tsx";
 import { SectionPages, Sections } from "./Navigation.tsx";
 import { Nodes } from "./Nodes.tsx";
 import { dismiss, notices, notifyError } from "./notices.ts";
+import { OutdatedWarning } from "./OutdatedWarning.tsx";
 import { pendingProposals } from "./parameters.ts";
 import { route } from "./route.ts";
 import { TradePage } from "./TradePage.tsx";
@@ -48,7 +48,7 @@ export function Frame() {
     <>
       <div>
         <TopBar />
-        <FaultWarning />
+        <OutdatedWarning />
         {pendingProposals.value > 0 && <PendingChanges />}
         {(wallet.value || swapper.value) && <SwapWarning />}
         <SectionPages />

@@ -1,7 +1,7 @@
 // This browser's part in one call: a link to each other seat. Who came later makes the offer.
 // A `Call` exists only after the warning about IP addresses, and nothing else makes a `Link`.
 
-import { every, isRefused, queries } from "@outcry/protocol";
+import { every, queries } from "@outcry/protocol";
 import { signal } from "@preact/signals";
 import { api } from "../app/connection.ts";
 import { notifyError } from "../app/notices.ts";
@@ -9,8 +9,6 @@ import { capture } from "./devices.ts";
 import { type Kind, Link, type Tracks } from "./link.ts";
 import { HEARTBEAT_MS } from "./roster.ts";
 import { byArrival, type CallSignal, type Seat, seatId } from "./signals.ts";
-
-const NO_SUCH_ROUTE = "E404";
 
 type Send = (signal: CallSignal) => Promise<void>;
 
@@ -106,10 +104,5 @@ export class Call {
 
 /** The STUN and TURN servers of the node's operator, with fresh credentials. */
 export async function iceServers(): Promise<RTCIceServer[]> {
-  try {
-    return (await queries.calls.iceServers(api)).servers;
-  } catch (error) {
-    if (isRefused(error, NO_SUCH_ROUTE)) return [];
-    throw error;
-  }
+  return (await queries.calls.iceServers(api)).servers;
 }

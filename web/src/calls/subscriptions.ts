@@ -10,13 +10,13 @@ import { payAs } from "../shop/payer.ts";
 import { FREE_PEOPLE_MAX, PEOPLE_MAX } from "./roster.ts";
 
 export const PLANS = ["premium_chat", "group_video"] as const;
-const NOT_SOLD = ["E341", "E404"]; // by this network, or by the node's release
+const NOT_SOLD = "E341";
 
 export type Plan = (typeof PLANS)[number];
 
 /** Null in place of a refusal that says that there are no subscriptions. */
 function unlessSold(error: unknown): null {
-  if (NOT_SOLD.some((code) => isRefused(error, code))) return null;
+  if (isRefused(error, NOT_SOLD)) return null;
   throw error;
 }
 

@@ -1,7 +1,7 @@
 // Begins swaps, and continues the stored ones. Only a tab in which the user has begun or continued
 // a swap opens the wallet's pop-ups for it.
 
-import { pause } from "@outcry/protocol";
+import { pause, requireLiveRules } from "@outcry/protocol";
 import {
   type ChainSettings,
   KeyShare,
@@ -126,6 +126,7 @@ export async function begin(offer: Offer): Promise<void> {
   const fail = (error: unknown) => failSigning(owner, error);
   await enterChain(owner); // wallets sign only for the chain that they are on
   if (await detectContract(owner)) throw new Error(t("crosschain.contract"));
+  await requireLiveRules(api);
   await network.pins.requireNetwork(chainOf(offer)?.id ?? 0);
   await network.pins.requireTerms([tokenOf(offer.token)]);
   if (lacksKey.peek()) await enableTrading();

@@ -5,7 +5,6 @@ import {
   type FundAlerts,
   type FundQueueView,
   type FundView,
-  isRefused,
   type QueueLevelView,
   queries,
   type TreasuryView,
@@ -78,7 +77,7 @@ export function Monitor() {
       </div>
       <Loaded from={state}>
         {(found) =>
-          found?.funds.length ? (
+          found.funds.length ? (
             <>
               <FundList funds={found.funds} />
               <Alerts {...found.alerts} />
@@ -184,18 +183,12 @@ function levelLine({ level, tickets, wait_ms }: QueueLevelView) {
   return <div key={level}>{t("funds.level", { level, tickets, wait })}</div>;
 }
 
-/** null if the node is older than funds. */
 async function read() {
-  try {
-    const [{ funds }, { queues }, treasury, alerts] = await Promise.all([
-      queries.funds.funds(api),
-      queries.funds.queues(api),
-      queries.funds.treasury(api),
-      queries.funds.alerts(api),
-    ]);
-    return { funds, queues, treasury, alerts };
-  } catch (error) {
-    if (isRefused(error, "E404")) return null;
-    throw error;
-  }
+  const [{ funds }, { queues }, treasury, alerts] = await Promise.all([
+    queries.funds.funds(api),
+    queries.funds.queues(api),
+    queries.funds.treasury(api),
+    queries.funds.alerts(api),
+  ]);
+  return { funds, queues, treasury, alerts };
 }

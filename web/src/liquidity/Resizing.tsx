@@ -12,7 +12,7 @@ import { Dialog } from "../ui/Dialog.tsx";
 import { PPM } from "../ui/format.ts";
 import { Loaded, useLoaded } from "../ui/loading.tsx";
 import { Facts } from "../ui/Report.tsx";
-import { canResize, slippagePpm } from "./controls.tsx";
+import { slippagePpm } from "./controls.tsx";
 import { DepositForm, Forfeits } from "./DepositCard.tsx";
 import { BLANK, type Draft, isLargeEnough, planOf } from "./draft.ts";
 import { type Pool, REFRESH, readPool } from "./pools.ts";
@@ -33,7 +33,7 @@ interface Props {
 }
 
 export function isResizable({ view }: Position): boolean {
-  return canResize.value && !view.range_order;
+  return !view.range_order;
 }
 
 export function IncreaseDialog(props: Props) {

@@ -1,25 +1,16 @@
 // What the forms for swapping and providing share.
 
-import {
-  formatUnits,
-  hasLiquidityPools,
-  hasPositionResizing,
-  type Status,
-  type Token,
-} from "@outcry/protocol";
+import { formatUnits, type Token } from "@outcry/protocol";
 import type { Leg } from "@outcry/protocol/liquidity";
-import { signal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { Problem, useAttempt } from "../account/attempt.tsx";
 import { askToConnect, askToDeposit, trader } from "../account/session.ts";
-import { api } from "../app/connection.ts";
 import { oneOf, remembered } from "../app/remembered.ts";
 import { spendableUnits } from "../orders/margin/backing.ts";
 import { moneyNeeded } from "../orders/wording.ts";
 import { PriceCheck, useReferencePrices } from "../prices/PriceCheck.tsx";
 import { Choice } from "../ui/Choice.tsx";
 import { amount } from "../ui/format.ts";
-import { Loaded, useLoaded } from "../ui/loading.tsx";
 import { compareDeposit, compareSwap, type Liquidity } from "./comparing.ts";
 import { poolMarkets } from "./pools.ts";
 import type { Spending } from "./sending.ts";
@@ -29,28 +20,12 @@ import "./liquidity.css";
 
 const USUAL_SLIPPAGE_PPM = 5_000;
 const SLIPPAGES_PPM = [1_000, USUAL_SLIPPAGE_PPM, 10_000, 30_000];
-const STATUS_MS = 10_000;
 
 export const slippagePpm = remembered("slippage", USUAL_SLIPPAGE_PPM, oneOf(SLIPPAGES_PPM));
-/** Whether the network lets positions grow and shrink; `WithPools` keeps it up to date. */
-export const canResize = signal(false);
 
-/** Shows its children only on a network with pools: elsewhere their envelopes would be void. */
+/** Shows its children only if a market can have a pool. */
 export function WithPools({ children }: { children: ComponentChildren }) {
-  const read = async () => {
-    const found = await api.get<Status>("/v1/status");
-    canResize.value = hasPositionResizing(found);
-    return found;
-  };
-  const status = useLoaded(read, [], { everyMs: STATUS_MS });
-  return (
-    <Loaded from={status}>
-      {(found) => {
-        if (!hasLiquidityPools(found)) return <p class="card empty">{t("liquidity.tooEarly")}</p>;
-        return poolMarkets.length ? children : <p class="card empty">{t("liquidity.noMarket")}</p>;
-      }}
-    </Loaded>
-  );
+  return poolMarkets.length ? children : <p class="card empty">{t("liquidity.noMarket")}</p>;
 }
 
 export interface Submission {

@@ -18,7 +18,7 @@ import { t } from "./texts.ts";
 import "./loans.css";
 
 const REFRESH_MS = 2_000;
-const NO_LOANS = ["E133", "E120", "E404"]; // by its genesis or version; no open pool; an old node
+const NO_LOANS = ["E133", "E120"]; // by its genesis; no open pool
 
 export function LoansPage() {
   const terms = useLoaded(readTerms, [], { everyMs: REFRESH_MS });

@@ -79,7 +79,7 @@ export function mostOf({ deed, slot, position }: Wish, terms: Terms): bigint | n
   return position && deed === "takeOut" ? basis.removable(position, slot) : null;
 }
 
-/** The units by which a full tree raises the fee of a deed; an old node names none. */
+/** The units by which a full tree raises the fee of a deed. */
 export function surchargeOf({ deed, slot }: Wish, { view }: Terms): bigint {
   const asset = movesPledge(deed) ? view.pledges[slot] : undefined;
   return BigInt((deed === "add" ? asset?.add_surcharge : asset?.take_out_surcharge) ?? 0);

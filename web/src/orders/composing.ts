@@ -16,16 +16,15 @@ import {
 } from "@outcry/protocol";
 import type { Operation } from "./atomic.ts";
 import type { Stake } from "./margin/leverage.ts";
-import { adding, leveraging } from "./margin/operations.ts";
 import { type Order, opposite } from "./order.ts";
 import type { Ticket } from "./ticket.ts";
 
-/** The order comes last, after what prepares the margin for it. */
+/** The order, with the margin and leverage that it needs. */
 export function opening(
   market: Market,
   ticket: Ticket,
   { account, clientId }: Pick<Order, "account" | "clientId">,
-  margin: { stake: Stake; isolates: boolean; hasLeveraged: boolean } | null,
+  margin: { stake: Stake; isolates: boolean } | null,
 ): Operation[] {
   const { side, price, size, lifetime, reduceOnly, when, trigger, costs, schedule } = ticket;
   const request = { market: market.id, side, price, size, lifetime, reduceOnly, clientId };
@@ -34,13 +33,9 @@ export function opening(
   const entry = exits.length > 0 ? bracket(plain, exits) : plain;
   const action = trigger ? conditional(request, { when, trigger }) : entry;
   if (!margin || reduceOnly) return [{ account, action }];
-  const { stake, isolates, hasLeveraged } = margin;
+  const { stake, isolates } = margin;
   if (isolates) return [{ account, action: isolate(request, costs.topUp, stake.chosen, exits) }];
-  const before = [
-    ...adding(account, market.quote, costs.topUp),
-    ...leveraging(account, market, stake),
-  ];
-  if (!hasLeveraged || before.length === 0) return [...before, { account, action }];
+  if (costs.topUp <= 0n && stake.chosen === stake.leverage) return [{ account, action }];
   return [{ account, action: leveraged(action, costs.topUp, stake.chosen) }];
 }
 

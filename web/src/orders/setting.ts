@@ -1,16 +1,8 @@
 // The form's draft beside the live book, balances and margin: what would be sent now.
 
-import {
-  hasAtomicOrders,
-  type MarginView,
-  type Market,
-  type PerpetualMarket,
-  type Side,
-  type Status,
-} from "@outcry/protocol";
+import type { MarginView, Market, PerpetualMarket, Side } from "@outcry/protocol";
 import { computed, signal } from "@preact/signals";
-import { address, trader } from "../account/session.ts";
-import { api } from "../app/connection.ts";
+import { address } from "../account/session.ts";
 import { governedNetwork } from "../app/parameters.ts";
 import { oneOf, remembered } from "../app/remembered.ts";
 import { market } from "../app/route.ts";
@@ -35,19 +27,11 @@ export const leverageKey = computed(() =>
   [mode.value, market.value.symbol, usedMargin.value?.isolated].join("/"),
 );
 
-/** Whether the exchange is known to take an order with its margin and its exits as one action. */
-export const hasLeveraged = signal(false);
-trader.subscribe(async () => {
-  const status = await api.get<Status>("/v1/status").catch(() => null);
-  if (status) hasLeveraged.value = hasAtomicOrders(status);
-});
-
 export const isIsolated = computed(
   () => market.value.kind === "perpetual" && mode.value === "isolated",
 );
 
 export const isCross = computed(() => market.value.kind === "perpetual" && !isIsolated.value);
-export const hasExits = computed(() => !isIsolated.value || hasLeveraged.value);
 
 /** The margin that the order would use; none if it opens a subaccount. */
 export const usedMargin = computed(() =>
@@ -87,7 +71,7 @@ function hasNarrowBand({ kind, view, isFounding }: Market): boolean {
 }
 
 export const judgement = computed((): Judgement => {
-  const can = { isIsolated: isIsolated.value, hasExits: hasExits.value };
+  const can = { isIsolated: isIsolated.value };
   const obstacle = conflictIn(form.value, can);
   return obstacle ? { obstacle } : judge(form.value, setting.value);
 });

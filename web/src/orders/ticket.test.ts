@@ -91,12 +91,11 @@ test("options count also while they are folded away", () => {
 });
 
 test("an option that the order cannot have is a conflict, and is not dropped", () => {
-  const conflict = (some: Partial<Draft>, isIsolated = false, hasExits = true) =>
-    conflictIn(drafted(some, perpetual()), { isIsolated, hasExits });
+  const conflict = (some: Partial<Draft>, isIsolated = false) =>
+    conflictIn(drafted(some, perpetual()), { isIsolated });
   assert.equal(conflict({ trigger: "1" }), null);
   assert.equal(conflict({ stopLoss: "1" }, true), null);
   assert.equal(conflict({ trigger: "1" }, true), "isolatedTrigger");
-  assert.equal(conflict({ stopLoss: "1" }, true, false), "isolatedExits");
   assert.equal(conflict({ stopLoss: "1", trigger: "2" }), "excludedExits");
   assert.equal(conflict({ takeProfit: "1", reduceOnly: true }), "excludedExits");
 });

@@ -77,7 +77,7 @@ export interface Ticket extends Intent {
 export type NumberName = "price" | "size" | "trigger" | "takeProfit" | "stopLoss";
 
 /** An option that is filled in, but that the order cannot have. It is never just left out. */
-export type Conflict = "isolatedTrigger" | "isolatedExits" | "excludedExits";
+export type Conflict = "isolatedTrigger" | "excludedExits";
 
 /** What keeps an order from being sent, though its numbers can be read. */
 export type Obstacle =
@@ -104,11 +104,10 @@ export function inForce(draft: Draft, can: { isPerpetual: boolean }): Draft {
 
 export function conflictIn(
   { trigger, takeProfit, stopLoss, reduceOnly }: Draft,
-  can: { isIsolated: boolean; hasExits: boolean },
+  { isIsolated }: { isIsolated: boolean },
 ): Conflict | null {
-  if (trigger.trim() && can.isIsolated) return "isolatedTrigger";
+  if (trigger.trim() && isIsolated) return "isolatedTrigger";
   if (!takeProfit.trim() && !stopLoss.trim()) return null;
-  if (!can.hasExits) return "isolatedExits";
   return trigger.trim() || reduceOnly ? "excludedExits" : null;
 }
 

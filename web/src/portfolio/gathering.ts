@@ -5,7 +5,6 @@ import {
   allClaims,
   fillHorizon,
   historyNode,
-  isRefused,
   type LedgerEntry,
   type OwnerHoldings,
 } from "@outcry/protocol";
@@ -22,7 +21,6 @@ import { balanced, merged, pagesOf, VaultHistory } from "./ledger.ts";
 import { readPrivateLedger } from "./private.ts";
 import { t } from "./texts.ts";
 
-const NO_SUCH_ROUTE = "E404";
 const PIECE_LINES = 500; // become one blob, which the browser may keep on disk
 const LINES_MAX = 5_000_000; // more: the download is given up
 
@@ -63,9 +61,7 @@ export async function gather(
   if (!allowsPartial) await requireComplete(source);
   const progress = { lines: 0, searched: 0 };
   const pages = pagesOf(source, estate.owner);
-  const first = await pages().catch((error) => {
-    throw isRefused(error, NO_SUCH_ROUTE) ? new Error(t("portfolio.download.oldNode")) : error;
-  });
+  const first = await pages();
   const device = await readDevice(estate, hasPrivate, Number(first.time_ms));
   const searching = (searched: number) => goOn(Object.assign(progress, { searched }));
   const vault = chain ? await readVault(source, chain, estate, searching) : new VaultHistory();

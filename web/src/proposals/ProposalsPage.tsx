@@ -1,12 +1,6 @@
 // The proposals to change parameters, and the values in force. #/proposals/7 shows one proposal.
 
-import {
-  hasBallots,
-  type ProposalList,
-  type ProposalView,
-  queries,
-  type Status,
-} from "@outcry/protocol";
+import { type ProposalList, type ProposalView, queries } from "@outcry/protocol";
 import { api, network } from "../app/connection.ts";
 import { place } from "../app/place.ts";
 import { linkTo } from "../app/route.ts";
@@ -24,22 +18,21 @@ const REFRESH_MS = 5_000;
 
 export function ProposalsPage() {
   const [number] = place.value.parts;
-  const show = (list: ProposalList | null) => {
+  const show = (list: ProposalList) => {
     if (!network.genesis.exchange.staking) return <p class="empty">{t("proposals.fixed")}</p>;
-    if (!list) return <p class="empty">{t("proposals.tooOld")}</p>;
     if (!number) return <Overview {...list} />;
     return <Detail proposal={list.proposals.find((one) => `${one.number}` === number)} />;
   };
   return (
     <div class="report proposals">
       <h1>{t("app.page.proposals")}</h1>
-      <Loaded from={useLoaded(readProposals, [], { everyMs: REFRESH_MS })}>{show}</Loaded>
+      <Loaded
+        from={useLoaded(() => queries.governance.proposals(api), [], { everyMs: REFRESH_MS })}
+      >
+        {show}
+      </Loaded>
     </div>
   );
-}
-
-async function readProposals(): Promise<ProposalList | null> {
-  return hasBallots(await api.get<Status>("/v1/status")) ? queries.governance.proposals(api) : null;
 }
 
 function Overview({ proposals, notice_ms }: ProposalList) {

@@ -12,7 +12,7 @@ import { api } from "../app/connection.ts";
 import { tokenOf } from "../app/tokens.ts";
 
 export const FEE_PPM_MAX = 10_000; // a higher fee is not signed
-const NOT_OFFERED = ["E133", "E404"]; // by the network's version; by an old node
+const NOT_OFFERED = "E133";
 
 /** A withdrawal costs `fee` units. */
 export type ProvenToken = StateToken & { fee: bigint };
@@ -41,7 +41,7 @@ export function refreshAll(): void {
 /** Null if the validators operate no proven state. */
 export async function readTerms(): Promise<Terms | null> {
   const status = await queries.proven.status(api).catch((error) => {
-    if (!isRefused(error, ...NOT_OFFERED)) throw error;
+    if (!isRefused(error, NOT_OFFERED)) throw error;
   });
   const view = status?.operated;
   if (!view) return null;

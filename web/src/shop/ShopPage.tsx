@@ -21,7 +21,7 @@ import "./shop.css";
 
 const Purchase = lazy(async () => (await import("./purchases/Purchase.tsx")).Purchase);
 const Selling = lazy(async () => (await import("./selling/Selling.tsx")).Selling);
-const NO_MARKETPLACE = ["E393", "E404"]; // the second from a node that is too old to know of one
+const NO_MARKETPLACE = "E393";
 
 noteUseOf("shop");
 
@@ -29,7 +29,7 @@ export function ShopPage() {
   const shop = useLoaded(() => queries.marketplace.shop(api), [], REFRESH);
   const path = place.value.parts.join("/");
   useLayoutEffect(() => void document.querySelector("main")?.scrollTo(0, 0), [path]);
-  if (isRefused(shop.error, ...NO_MARKETPLACE)) return <p class="card empty">{t("shop.absent")}</p>;
+  if (isRefused(shop.error, NO_MARKETPLACE)) return <p class="card empty">{t("shop.absent")}</p>;
   return (
     <div class="shop stack">
       <div class="shop-head">

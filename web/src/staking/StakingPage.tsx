@@ -1,6 +1,6 @@
 // The totals of staking, the account's delegations, and all validators.
 
-import { hasBallots, queries, type StakingView, type Status } from "@outcry/protocol";
+import { queries, type StakingView } from "@outcry/protocol";
 import { useSignal } from "@preact/signals";
 import { address } from "../account/session.ts";
 import { api, network } from "../app/connection.ts";
@@ -28,18 +28,12 @@ export function StakingPage() {
 }
 
 function Staking({ token }: { token: number }) {
-  const read = async () =>
-    hasBallots(await api.get<Status>("/v1/status")) ? queries.staking.staking(api) : null;
   const { epochMs } = governedNetwork();
   return (
-    <Loaded from={useLoaded(read, [], REFRESH)}>
-      {(view) =>
-        view ? (
-          <Stakes key={address.value} view={view} terms={termsOf(view, tokenOf(token), epochMs)} />
-        ) : (
-          <p class="empty">{t("staking.tooOld")}</p>
-        )
-      }
+    <Loaded from={useLoaded(() => queries.staking.staking(api), [], REFRESH)}>
+      {(view) => (
+        <Stakes key={address.value} view={view} terms={termsOf(view, tokenOf(token), epochMs)} />
+      )}
     </Loaded>
   );
 }

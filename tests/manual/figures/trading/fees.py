@@ -64,7 +64,6 @@ FIGURES = [
     f"| *units* | {_unit(_USD)}, {_unit(_XOM)} |",
     f"{least_lot_units(STANDARD.maker_ppm, STANDARD.taker_ppm):,} tickets at "
     f"{_percent(STANDARD.maker_ppm)}",
-    f"buy {least_lot_units(STANDARD.taker_ppm)} or more at once",
     f"fewer than {least_lot_units(STANDARD.taker_ppm)} tickets are free at "
     f"{_percent(STANDARD.taker_ppm)}",
     f"| traded in {DAYS} days |",

@@ -2,8 +2,8 @@
 
 import { Api } from "../api.ts";
 import { nodeAddress } from "../endpoint.ts";
-import { isRefused, Refused } from "../refused.ts";
-import type { Blocks, Horizons, Status } from "../views.ts";
+import { Refused } from "../refused.ts";
+import type { Horizons } from "../views.ts";
 import { pause } from "../waiting.ts";
 
 const ARCHIVES_MAX = 8; // further ones are not tried
@@ -13,17 +13,9 @@ const PRIVATE_NAME = /(^[^.]*|\.(\d+|localhost|local|internal|lan|arpa))\.*$/;
 
 type FillHorizon = Pick<Horizons, "height" | "fills" | "archives">;
 
-/** From where on a node has all fills. Older releases prune them with their blocks. */
-export async function fillHorizon(api: Api): Promise<FillHorizon> {
-  try {
-    return await api.get<Horizons>("/v1/history");
-  } catch (error) {
-    if (!isRefused(error, "E404")) throw error;
-  }
-  const { height } = await api.get<Status>("/v1/status");
-  const [oldest] = (await api.get<Blocks>("/v1/blocks", { from: 1, to: height, limit: 1 })).blocks;
-  const fills = oldest && oldest.height > 1 ? oldest : { height: 0, time_ms: 0 };
-  return { height, fills, archives: [] };
+/** From where on a node has all fills. */
+export function fillHorizon(api: Api): Promise<FillHorizon> {
+  return api.get<Horizons>("/v1/history");
 }
 
 /** A page cannot resolve names, so an archive needs HTTPS and a public name, or both are local. */

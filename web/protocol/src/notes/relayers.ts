@@ -3,6 +3,7 @@
 import type { Api } from "../api.ts";
 import { encode, hex, unhex, type Value } from "../codec.ts";
 import { Refused } from "../refused.ts";
+import { requireLiveRules } from "../versions.ts";
 import type { EnvelopeView, PoolView } from "../views.ts";
 import { pause } from "../waiting.ts";
 
@@ -22,6 +23,7 @@ export interface Relayer {
 
 /** The nodes that relay now, the present one first. A node is asked only when its turn comes. */
 export async function* relayersOf(api: Api): AsyncGenerator<Relayer> {
+  await requireLiveRules(api);
   for (const node of new Set([api.node, ...api.nodes])) {
     const offer = await offerOf(api, node);
     if (offer) yield offer;

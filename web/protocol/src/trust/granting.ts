@@ -9,6 +9,7 @@ import type { Network } from "../network.ts";
 import type { Receipt } from "../receipts.ts";
 import { nullIfAbsent, Refused } from "../refused.ts";
 import type { Eip1193, Grant } from "../trader.ts";
+import { requireLiveRules } from "../versions.ts";
 import type { AccountView, Status } from "../views.ts";
 import { type ProvenAccount, type ProvenKey, provenAccount } from "./accounts.ts";
 
@@ -32,6 +33,7 @@ export class Granting {
   /** See `Trader.authorize`. */
   async authorize(wallet: Eip1193, grant: Grant): Promise<Receipt> {
     const { scope = SCOPE.trade | SCOPE.chat, days = GRANT_DAYS } = grant;
+    await requireLiveRules(this.#api);
     const [network, status] = [this.#network, this.#api.get<Status>("/v1/status")];
     const [sequence, { time_ms }] = await Promise.all([this.#nextSequence(scope), status]);
     const permission = {

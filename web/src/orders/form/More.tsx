@@ -6,7 +6,7 @@ import { t } from "../../app/texts.ts";
 import { Choice } from "../../ui/Choice.tsx";
 import { edit } from "../draft.ts";
 import { StepField } from "../StepField.tsx";
-import { form, hasExits, isIsolated, setting } from "../setting.ts";
+import { form, isIsolated, setting } from "../setting.ts";
 
 const LIFETIMES = ["gtc", "post_only", "ioc"] as const;
 
@@ -45,7 +45,7 @@ export function More() {
 }
 
 function Options() {
-  const { type, lifetime, trigger, takeProfit, stopLoss, reduceOnly } = form.value;
+  const { type, lifetime, trigger, reduceOnly } = form.value;
   const { reference } = setting.value;
   const lifetimes = LIFETIMES.map((value) => ({ value, label: t(`orders.lifetime.${value}`) }));
   // A field that does not apply stays open while it has a value, so that it can be emptied.
@@ -61,7 +61,7 @@ function Options() {
       onValue={(text) => edit({ [name]: text, ...(name === "trigger" && { typedAt: reference }) })}
     />
   );
-  const hasNoExits = !hasExits.value || reduceOnly || trigger.trim() !== "";
+  const hasNoExits = reduceOnly || trigger.trim() !== "";
   return (
     <>
       {type === "limit" && (
@@ -76,14 +76,10 @@ function Options() {
         </div>
       )}
       {level("trigger", isIsolated.value)}
-      {hasExits.value || takeProfit || stopLoss ? (
-        <div class="pair exits">
-          {level("takeProfit", hasNoExits)}
-          {level("stopLoss", hasNoExits)}
-        </div>
-      ) : (
-        <p class="muted">{t("orders.more.isolated")}</p>
-      )}
+      <div class="pair exits">
+        {level("takeProfit", hasNoExits)}
+        {level("stopLoss", hasNoExits)}
+      </div>
     </>
   );
 }

@@ -16,7 +16,6 @@ import { inTurn, sendOrder } from "../sending.ts";
 import {
   chosenLeverage,
   form,
-  hasLeveraged,
   isCross,
   isIsolated,
   leverageKey,
@@ -38,7 +37,7 @@ export function sendTicket(ticket: Ticket): void {
   const isolates = isIsolated.value && costs.topUp > 0n;
   const subaccount = isIsolated.value && !isolates ? usedMargin.value?.address : undefined;
   const sender = { account: subaccount ?? address.value ?? "", clientId: newClientId(kind) };
-  const margin = stake.value && { stake: stake.value, isolates, hasLeveraged: hasLeveraged.value };
+  const margin = stake.value && { stake: stake.value, isolates };
   const spent = spentUnits(shown, ticket);
   const sweptFrom = isCross.value && usesWholeBalance.value ? freeUnits(shown.quote.id) : 0n;
   const compose = () => {
