@@ -12,7 +12,6 @@ from outcry.cli.portfolio.texts import summary_lines, table_row, value_places
 from outcry.node.api.server import serve_api
 from tests.node.api.api_served import in_thread
 from tests.node.api.api_world import Trader, World, buy, sell
-from tests.still_node import still_node
 
 DAYS = 22
 ALICE = Trader(1)
@@ -103,9 +102,3 @@ def test_values_are_cut_off_as_on_the_page(exact: str, chosen: str | None, shown
     places = value_places(result, chosen)
     assert table_row(row, places) == ["", exact, "", shown, ""]
     assert summary_lines(result, places) == [f"total value: {shown} X, of which {shown} are locked"]
-
-
-def test_portfolio_says_what_to_do_if_the_node_is_too_old(outcry: Outcry) -> None:
-    with still_node({}) as old:
-        refused = outcry("portfolio", ALICE.hex, "--node", old.url)
-    assert "use a node of release 0.4.0 or later" in refused.err

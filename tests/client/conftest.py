@@ -148,6 +148,7 @@ class ScriptedNode:
             routes=[
                 Route("/v1/genesis", self._genesis),
                 Route("/v1/status", self._status),
+                Route("/v1/markets", lambda _: JSONResponse({"markets": []})),
                 Route("/v1/accounts/{address}", self._account),
                 Route("/v1/accounts/{address}/margin", self._margin),
                 Route("/v1/envelopes/{name}", self._envelope),

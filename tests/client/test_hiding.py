@@ -28,7 +28,6 @@ from outcry.exchange.types.events import Placed
 from outcry.exchange.types.genesis import REVEAL_MS_MIN, Market, MarketRules
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.primitives.faults import RemoteFault
-from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from tests.exchange.world import BASE, NETWORK, QUOTE, World, buy, codes, make_genesis, sell
 
 LEAST = 50
@@ -43,7 +42,10 @@ class Direct(Trader):
         self.world = World(markets=MARKETS)
         exchange = make_genesis(markets=MARKETS)
         self.genesis: Any = SimpleNamespace(
-            exchange=exchange, contracts=[], version=PROTOCOL_VERSION, network_id=lambda: NETWORK
+            exchange=exchange,
+            contracts=[],
+            has_founding_perpetuals=True,
+            network_id=lambda: NETWORK,
         )
         self.network, self._known = NETWORK, KnownMarkets(self.genesis)
         self.address = self.world.alice.address

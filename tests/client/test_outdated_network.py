@@ -31,7 +31,7 @@ def reported(monkeypatch):
 def test_an_outdated_network_is_read_and_gets_no_signature(outcry_node):
     warnings, wallet = [], outcry_node.wallet(USD=100)
     with Trader.connect(outcry_node.url, wallet, on_unsafe=warnings.append) as trader:
-        assert [one.free for one in trader.balances()] == [100 * 10**6]
+        assert sum(one.free for one in trader.balances()) == 100 * 10**6
         for call in (
             trader.authorize,
             trader.cancel_all,

@@ -5,14 +5,12 @@ import json
 import pytest
 
 from outcry.client.synchronous import Trader
-from outcry.node.api.routes.fills import FillReader
-from outcry.node.faults import NotFound
 
 MARKET = "ETH-PERP"
 
 
 @pytest.mark.long
-def test_deleveraging_leaves_a_fill_on_both_sides(outcry_node, outcry, monkeypatch):
+def test_deleveraging_leaves_a_fill_on_both_sides(outcry_node, outcry):
     def ask(trader, line):
         file = f"{trader.address.hex()}.json"
         done = outcry(*line.split(), "--wallet", file, "--node", outcry_node.url)

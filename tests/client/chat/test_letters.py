@@ -47,6 +47,10 @@ class Node:
 class Chain:
     """Everybody has one key, and is called by the letter that the account consists of."""
 
+    @property
+    def names(self):
+        return self
+
     async def account_of(self, who):
         return bytes.fromhex(who[2:]) if who.startswith("0x") else who.encode() * 20
 

@@ -94,7 +94,7 @@ async def test_a_key_without_the_scope_hears_which_command_gives_it(serve_node, 
     node.outcome = {"state": "rejected", "code": "E109", "rejections": []}
     async with client.Trader.connect(node.url, wallet) as trader:
         with pytest.raises(client.RefusedByNode) as told:
-            await trader.confirm(await trader.withdraw("USD", "5"))
+            await trader.confirm(await trader.batch([trader.withdrawal("USD", "5")]))
     assert told.value.advice == "outcry wallet authorize --scope trade,withdraw,chat"
 
 

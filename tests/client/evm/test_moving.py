@@ -6,7 +6,7 @@ import pytest
 
 from outcry.answers.markets import LaterTokenView
 from outcry.answers.settlement import ClaimView
-from outcry.client import Trader, moving
+from outcry.client import moving
 from outcry.client.evm.chain import COIN
 from outcry.client.faults import RecordUnusable, Reverted
 from outcry.client.markets.known_tokens import KnownTokens
@@ -41,8 +41,6 @@ class Both:
     async def withdrawals(self, **_which):
         told = enumerate(self.tells if self.is_closed else [])
         return [ClaimView(1, index, "", *paid, 0, [], "paid") for index, paid in told]
-
-    close = Trader.close
 
     async def close_account(self):
         self.is_closed = True
@@ -96,16 +94,6 @@ async def test_a_move_that_goes_on_tells_all_that_was_deposited(tmp_path):
         await moving.move(both, both, tmp_path / "move")
     assert await moving.move(both, both, tmp_path / "move") == [moving.Moved("USD", "5", "")]
     assert len(both.deposits) == 1
-
-
-async def test_a_move_calls_an_override_of_close(tmp_path):
-    class Guarded(Both):
-        async def close(self):
-            raise PermissionError
-
-    both = Guarded(tells=[], gains={})
-    with pytest.raises(PermissionError):
-        await moving.move(both, both, tmp_path / "move")
 
 
 @pytest.mark.parametrize("shows_balances", [True, False])

@@ -14,7 +14,6 @@ from types import SimpleNamespace
 import trio
 from msgspec.structs import replace
 
-from outcry.answers.node import ProtocolView
 from outcry.client import Wallet
 from outcry.exchange.types.genesis import PoolTerms
 from outcry.features.notes.lib.drafts import shield
@@ -112,7 +111,6 @@ class PoolNetwork:
         """Units of USD."""
         held = self.world.node.exchange.account(account)
         return held.balances[0][0] if held else 0
-
 
     def _call(self, work, *arguments):
         """Also from a test that runs on trio itself."""

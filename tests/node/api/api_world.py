@@ -18,9 +18,7 @@ from typing import Any, cast
 import numpy as np
 import trio
 
-from outcry.answers.node import ProtocolView
-from outcry.primitives.protocol_versions import PROTOCOL_VERSION
-from outcry.answers.node import CheckpointView, EvmView, PeerView, Status
+from outcry.answers.node import CheckpointView, EvmView, PeerView, ProtocolView, Status
 from outcry.answers.orders import EnvelopeStatus
 from outcry.answers.settlement import Claims
 from outcry.chat import ChatService
@@ -69,6 +67,7 @@ from outcry.primitives.evm.anchors import entry_accumulator
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.hashing import digest
 from outcry.primitives.ipfs.cid import cid_of
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.primitives.sealing import BadSeal
 from outcry.primitives.validator_set import SetCertificate, SetSignature
 from outcry.storage import ChainRecord, Index
