@@ -13,7 +13,7 @@ rules allow, through their routes: so each proof is also checked by its carrier.
 import tempfile
 import time
 from collections.abc import Iterator
-from itertools import cycle
+from itertools import cycle, islice
 from pathlib import Path
 from random import Random
 from statistics import median
@@ -32,7 +32,6 @@ from outcry.devnet.plan import Plan
 from outcry.devnet.traders import open_traders
 from outcry.exchange.envelope import seal_envelope
 from outcry.features.notes.rules.limits import SECOND_ITEMS_MAX
-from outcry.features.notes.service.account import loads_of
 from outcry.features.notes.types.actions import Spend
 from outcry.features.notes.types.responses import PoolPage, PoolView
 from outcry.node.api.server import serve_api
@@ -43,11 +42,13 @@ from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.entries import BOX_BYTES, NO_RECIPIENT
 from outcry.privacy.statements import TRANSACTION
 from tests.client.notes.pool_network import Forger
+from tests.node.api.api_people import Trader
 from tests.node.pool_world import BOND, PoolWorld, open_pool_world
 
 AIM_PER_SECOND = 150
 BLOCKS = 7
 BLOCK_PAYMENTS = 100
+CARRIERS = 20  # of a block's payments
 LOG_ENTRIES = 100_000
 SECONDS = 10
 DRAINED_S_MAX = 60.0
@@ -71,7 +72,9 @@ def payments(network: bytes, pool: PoolView, token: int, carrier: bytes) -> Iter
 async def one_node(folder: Path, blocks: int = BLOCKS, entries: int = LOG_ENTRIES) -> list[Row]:
     """What the processor time of one node allows, and the time for its log."""
     async with open_pool_world(folder, development_keys(), bonds=BOND) as world:
-        rates = [await _block_rate(world) for _ in range(blocks)]
+        carriers = [Trader(number) for number in range(10, 10 + CARRIERS)]
+        await world.fund(*carriers)
+        rates = [await _block_rate(world, carriers) for _ in range(blocks)]
         seconds = await _fetching(world, entries)
     rate = median(rates)
     name = "private payments that one node executes, by processor time"
@@ -81,13 +84,15 @@ async def one_node(folder: Path, blocks: int = BLOCKS, entries: int = LOG_ENTRIE
     ]
 
 
-async def _block_rate(world: PoolWorld) -> float:
-    node, alice = world.node, world.alice
-    endless = payments(world.network, node.pool.view(), 0, alice.address)
-    for load in loads_of([next(endless) for _ in range(BLOCK_PAYMENTS)]):
-        told = alice.key, world.network, alice.address, alice.nonce, VALID_HEIGHTS
-        await world.submit(seal_envelope(*told, [*load], node.ledger.groups.of(1)))
-        alice.nonce += 1
+async def _block_rate(world: PoolWorld, carriers: list[Trader]) -> float:
+    """Each envelope has a carrier of its own, because a node queues only a few for one owner."""
+    node = world.node
+    for carrier in carriers:
+        endless = payments(world.network, node.pool.view(), 0, carrier.address)
+        load = islice(endless, BLOCK_PAYMENTS // CARRIERS)
+        told = carrier.key, world.network, carrier.address, carrier.nonce, VALID_HEIGHTS
+        await world.submit(seal_envelope(*told, list(load), node.ledger.groups.of(1)))
+        carrier.nonce += 1
     before, began = len(world.notes.entries), time.process_time()
     await world.block()
     seconds = time.process_time() - began
