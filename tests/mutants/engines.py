@@ -193,16 +193,17 @@ class Directed:
 
     def _fleet(self) -> simulation.Fleet | None:
         made = self.script
-        if self.leaders is not None:
-            return AgreementFleet(made.powers, timing=made.timing, schedule=self.leaders)
-        if self.templates:
+        if self.leaders is None and self.templates:
             return None
+        if made.nodes == "agreement":
+            return AgreementFleet(made.powers, timing=made.timing, schedule=self.leaders)
         return FullFleet(
             made.powers,
             seed=made.seed,
             timing=made.timing,
+            schedule=self.leaders,
             epoch_ms=made.epoch_ms,
-            templates=False,
+            templates=self.templates,
         )
 
 

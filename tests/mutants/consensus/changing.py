@@ -68,12 +68,14 @@ def planned(epoch: int) -> dict[int, tuple[int, int]]:
 class Changing(BySeed):
     """`unsure`: in epoch 2 only two validators compute the next set. `liar`: one of the
     validators repeats late votes that are in the chain already. `slow`: in epoch 3, a long one,
-    nobody hears proposals of one validator, and its votes come late."""
+    nobody hears proposals of one validator, and its votes come late. `rare`: only a third of
+    them get an envelope in epoch 4, which is too few for the others to fetch it."""
 
     seed: int = 0
     unsure: bool = False
     liar: bool = False
     slow: bool = False
+    rare: bool = False
 
     @property
     def kind(self) -> str:
@@ -173,14 +175,15 @@ class _Sets(SetWorld):
         elif epoch == 4:
             self.crash(OLD)
             self._half_known = b"known to half of them"
-            self.submitted.append(self.submit(self._half_known, to=(1, ROTATED, RESTARTED)))
+            first = (1, ROTATED) if self.given.rare else (1, ROTATED, RESTARTED)
+            self.submitted.append(self.submit(self._half_known, to=first))
         elif epoch == 5:
             self._prove_late(epoch - 1)
             self.run_for(60)
             self.crash(RESTARTED)
             self.start(RESTARTED)
             self.compute(self.members[RESTARTED], epoch)
-            for some in ((4, 5), (NEW, NEW_KEY)):
+            for some in ((4, 5, NEW) if self.given.rare else (4, 5), (NEW, NEW_KEY)):
                 self.submit(self._half_known, to=some)
                 self.run_for(200)
 

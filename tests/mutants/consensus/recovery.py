@@ -139,7 +139,10 @@ MUTANTS = [
         "What a validator reports of the EVM chain is decoded as if it were always well-formed.",
         "dydx v4-chain #2593",
         trust_every_observation,
-        Directed(scenario(nodes="full", liars=(Liar(1, ("false-observations",)),))),
+        Directed(
+            scenario(nodes="full", liars=(Liar(3, ("false-observations",)),)),
+            leaders=lambda round_: round_ % 3,  # its own blocks would have its true report
+        ),
         "no-local-fault",
     ),
     Mutant(

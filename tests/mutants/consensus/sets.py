@@ -341,6 +341,7 @@ MUTANTS = [
         "Reports of the epoch before count on, by place.",
         keep_the_tally,
         "agreement",
+        Changing(rare=True),
     ),
     _mutant(
         "failures-carried-by-place",
