@@ -19,6 +19,7 @@ from outcry.features.marketplace.rules.arbiters import Arbiters
 from outcry.features.marketplace.rules.reviews import Reviews
 from outcry.features.pricing.rules import reference_prices
 from outcry.features.pricing.rules.paid_volumes import PaidVolumes
+from outcry.features.pricing.rules.reference_prices import ReferencePrices
 from tests.all_features.__main__ import main
 from tests.all_features.findings import Violation
 from tests.all_features.history import started
@@ -29,6 +30,7 @@ from tests.all_features.profit.setting import profit_scenario
 from tests.all_features.profit.strategies import STRATEGIES
 from tests.all_features.scenario import OWNERS, USD
 from tests.all_features.test_checks import changed
+from tests.mutants.perpetuals import rewritten
 from tests.sizes import sized
 
 STRATEGY_BLOCKS = 45  # in which the first strategy of a history ends
@@ -56,8 +58,11 @@ def pools_that_cross_their_books():
         yield
 
 
+@contextmanager
 def any_trade_sets_the_price():
-    return patch.multiple(reference_prices, MOVE_FACTOR=10**12, PERIOD_MICRODOLLARS_MIN=1)
+    by_value = ReferencePrices._count, "max(units * reference // scale, vouched)", "value"
+    with rewritten(by_value), patch.object(reference_prices, "MOVE_FACTOR", 10**12):
+        yield
 
 
 all_volume_counts = changed(PaidVolumes, "_paid_part", lambda *given: given[-1])

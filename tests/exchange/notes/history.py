@@ -26,11 +26,12 @@ from outcry.primitives.notes.entries import (
 )
 from outcry.primitives.notes.nullifiers import Nullifiers
 from outcry.primitives.notes.tree import NoteTree
-from tests.exchange.pool_world import DAY_UNITS, STRANGER, TERMS, WRONG, PoolWorld
+from tests.exchange.pool_world import BOND, DAY_UNITS, STRANGER, TERMS, WRONG, PoolWorld
 from tests.exchange.world import BASE, FEES, QUOTE, codes, restored
 
 STEPS = 40
 TOKENS = BASE, QUOTE
+WITHDRAWN = 100 * BOND  # no dust, so it causes a rollup block
 
 
 class Broken(AssertionError):
@@ -142,9 +143,9 @@ class History:
 
     def publish(self):
         world, known = self.world, self.world.balances
-        withdrawal = world.alice.envelope(Withdraw(BASE, 5, STRANGER))
+        withdrawal = world.alice.envelope(Withdraw(BASE, WITHDRAWN, STRANGER))
         assert world.run(withdrawal, time_ms=world.exchange.time_ms + 1_000).rollup is not None
-        self.supply[BASE] -= 5
+        self.supply[BASE] -= WITHDRAWN
         entries, tree = list(map(decode_entry, known.entries)), NoteTree()
         tree.append([leaf for entry in entries for leaf in leaves_of(entry)])
         used = Nullifiers(item for entry in entries for item in nullifiers_of(entry))

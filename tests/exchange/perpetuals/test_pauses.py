@@ -2,7 +2,8 @@
 
 import pytest
 
-from outcry.exchange import BlockInput, EntryKind, EpochInput
+from outcry.exchange import BlockInput, EntryKind, EpochInput, Exchange
+from outcry.exchange.recovery import OWNER_PAUSES_MAX
 from outcry.exchange.types.actions import CancelAll, CloseAccount, Withdraw
 from outcry.exchange.types.events import Closed, Filled, Withdrawn
 from outcry.features.perpetuals.rules.feature import Perpetuals
@@ -12,7 +13,8 @@ from outcry.features.perpetuals.types.actions import AddMargin, RemoveMargin
 from outcry.features.perpetuals.types.events import Liquidating
 from tests.exchange.perpetual_world import BTC, ETH, USD, USD_TOKEN, PerpetualWorld, of
 from tests.exchange.recovering import Recovering, plant
-from tests.exchange.world import buy, codes, sell
+from tests.exchange.staking.staking_world import VALIDATORS, VAULT, make_staking
+from tests.exchange.world import NETWORK, buy, codes, make_genesis, sell
 
 MARK = 600_000
 
@@ -21,10 +23,13 @@ class Network(PerpetualWorld, Recovering):
     """`long` has 0.1 BTC on 600 dollars and an open order; `short` is on the other side."""
 
     def __init__(self):
-        super().__init__()
+        super().__init__(staking=make_staking())
         self.long, self.short = self.trader(600 * USD), self.trader(6_000 * USD)
         self.trade(self.long, self.short, 100, MARK)
         self.must(self.long, buy(MARK // 2, 1, market=BTC))
+
+    def make_exchange(self, **changes):
+        return Exchange(make_genesis(**changes), NETWORK, VALIDATORS, VAULT)
 
 
 def fail_in_btc(monkeypatch):
@@ -75,7 +80,7 @@ def test_after_its_pause_a_market_reopens_as_after_a_halt_and_liquidates(monkeyp
         network.tick()
     exchange = network.exchange
     exchange.pauses.end_with_epoch(exchange.height)
-    epoch = EpochInput(2, [], [], [], [bytes([n]) * 20 for n in range(4)], [1] * 4, bytes(32))
+    epoch = EpochInput(2, [], [], [], list(exchange.inbox.holders), [1] * 4, bytes(32))
     network.carry_out(BlockInput(exchange.height + 1, exchange.time_ms, (), epoch=epoch))
     results = network.set_price(MARK * 90 // 100)
     assert len(results) > 1
@@ -88,7 +93,9 @@ def test_nobody_is_liquidated_while_nobody_can_add_margin(monkeypatch):
     traders = [network.trader() for _ in range(6)]
     plant(monkeypatch, Funds, "add")
     network.run(*(network.envelope(one, AddMargin(USD_TOKEN, USD)) for one in traders))
-    assert network.paused == ["feature perpetuals"]
+    *of_owners, last = (item.pause for item in network.exchange.pauses.in_force)
+    assert [pause.name for pause in of_owners] == ["AddMargin"] * OWNER_PAUSES_MAX
+    assert str(last) == "feature perpetuals"
 
 
 @pytest.mark.long
