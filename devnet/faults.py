@@ -1,13 +1,13 @@
 """Faults of development networks and simulations.
 
 RemoteFault
+  CheckFailed         E906  see `node.audit.faults`
   DevnetFault         E900  no node of the development network runs
     NoCluster         E901  the directory holds no usable development network, or none that runs
     ClusterRunning    E902  the network or the node is already running
     ProcessDied       E903  a process of the network ended unexpectedly
     NotReadyInTime    E904  a process or an account of the network was not ready in time
     DemoFailed        E905  an order, a message or a payment of the demo or the load failed
-    CheckFailed       E906  see `node.audit.faults`
     UnknownNode       E907  the name of the node does not exist, or is already taken
     ReportUnreadable  E908  the file is not a report of the demo
     SeedFailed        E910  a simulated network failed a check
@@ -48,8 +48,14 @@ RemoteFault
 from pathlib import Path
 
 from outcry.node.audit.faults import CheckFailed as CheckFailed
-from outcry.node.audit.faults import DevnetFault as DevnetFault
+from outcry.primitives.faults import RemoteFault
 from outcry.primitives.runtime.installing import install_advice
+
+
+class DevnetFault(RemoteFault, code="E900"):
+    """No node of the development network is running."""
+
+    advice = "start the network: outcry devnet up --dir DIR"
 
 
 class NoCluster(DevnetFault, code="E901"):

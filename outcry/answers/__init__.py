@@ -7,6 +7,6 @@ account, `texts` how bytes, numbers and words are written. A node fills these st
 /v1/openapi.json from them; `client` decodes them. The order of their fields is that of the JSON.
 
 A field may be added, with a default, because nodes of earlier versions do not tell it. None is
-ever removed or renamed, and none changes its type: programs of the first release read them. Five
+ever removed or renamed, and none changes its type: programs of the last release read them. Five
 structs cannot serve the SDK as they are; `client.views` says why.
 """

@@ -35,10 +35,11 @@ class TraderNamespace(Namespace):
     @staticmethod
     def _check(action: Action, message: str) -> None:
         """Raise `MalformedEnvelope` with `message` if no envelope can carry the action."""
-        from outcry.exchange.admission import SINCE, check_actions
+        from outcry.exchange.admission import check_actions
+        from outcry.exchange.protocol import FEATURE_OF
         from outcry.exchange.types.faults import MalformedEnvelope
 
-        if type(action) not in SINCE:
+        if type(action) not in FEATURE_OF:
             raise TypeError(f"no version in exchange/protocol lists {type(action).__name__}")
         try:
             check_actions([action])

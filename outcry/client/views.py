@@ -3,9 +3,8 @@
 `outcry.answers` describes the answers, and most are shown as they are. Here are those to which the
 SDK gives a name of its own, or adds something.
 
-Five are described once more. In the first release the arguments of these classes had another order
-than the fields have in the JSON, and programs that make such values themselves, to try out a
-strategy, rely on it. A test holds each field to that of the answer.
+Five are described once more, with defaults and without limits on their values, so that the SDK can
+read the nodes of other releases. A test holds each field to that of the answer.
 """
 
 import msgspec

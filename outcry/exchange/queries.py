@@ -86,7 +86,7 @@ class Queries:
     _money: Conservation
     _tree: MerkleTree
 
-    # Released attributes. Any feature is found by `exchange.context.get`.
+    # Shorthands. Any feature is found by `exchange.context.get`.
     leases = _FeatureAttribute(Leases)
     loans = _FeatureAttribute(Loans)
     notes = _FeatureAttribute(Notes)

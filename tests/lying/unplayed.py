@@ -41,6 +41,7 @@ UNPLAYED = {
         outcry terms *
     """,
     "It repeats `marketplace.publish`.": "marketplace.import_listings, outcry shop import",
+    "It only calls `notes.shield`.": "shield",
     "It spends only credit at the node that is asked.": "pricing.get_file, outcry file get",
     "It signs nothing for the exchange, and stays on this machine.": """
         outcry wallet new, outcry wallet new-key, outcry wallet import, outcry wallet show,

@@ -117,12 +117,6 @@ def test_an_archive_without_a_chain_fails_the_check(tmp_path):
         replay(path, make_genesis())
 
 
-def test_all_of_them_can_be_caught_as_one():
-    for kind in (faults.DemoFailed, faults.NoCluster, faults.CheckFailed):
-        with pytest.raises(faults.DevnetFault):
-            raise kind("as one")
-
-
 def test_requests_of_clients_fail_as_one_kind():
     with pytest.raises(RequestFault):
         raise NotFound("as one")

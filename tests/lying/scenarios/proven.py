@@ -162,21 +162,10 @@ ENTER = {"before": mint, "is_resumed": True, **PROVEN}
 MOVE = Intent({SignedWithdrawal: 1}, {"USD": 101, ON_CHAIN: 100}, loses=101)
 
 TRADERS = [
-    *both(
-        "proven.buy",
-        lambda t, _: t.proven.buy(MARKET, 100, "0.4"),
-        "proven buy",
-        f"{MARKET} 100 0.4 --yes",
-        **BUY,
-    ),
+    Scenario("proven.buy", lambda t, _: t.proven.buy(MARKET, 100, "0.4"), **BUY),
     *both("proven.placement", place, "proven order", f"{MARKET} buy 100 0.4 --yes", **BUY),
-    *both(
-        "proven.sell",
-        lambda t, _: t.proven.sell(MARKET, 100, 2),
-        "proven sell",
-        f"{MARKET} 100 2 --yes",
-        **SELL,
-    ),
+    Scenario("proven.sell", lambda t, _: t.proven.sell(MARKET, 100, 2), **SELL),
+    Scenario("proven order (selling)", f"proven order {MARKET} sell 100 2 --yes", **SELL),
     *both(
         "proven.cancel",
         lambda t, user: t.proven.cancel(user.made),

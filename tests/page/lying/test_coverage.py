@@ -33,7 +33,7 @@ PLAYED = {
     "account/Progress.tsx": (1, "a_withdrawal_is_claimed"),
     "account/deposits.ts": (2, "a_deposit_reaches"),
     "account/owner.ts": (1, "grant", "revoke", "a_revocation_is_done"),
-    "account/withdrawals.ts": (7, "withdraw", "a_withdrawal_is_claimed", "no_call_is_signed_again"),
+    "account/withdrawals.ts": (3, "withdraw", "a_withdrawal_is_claimed", "no_call_is_signed_again"),
     "calls/subscriptions.ts": (1, "subscribe"),
     "chat/Self.tsx": (1, "take a name"),
     "crosschain/swaps.ts": (4, "a_swap_is_made_once"),

@@ -81,7 +81,7 @@ def test_a_trader_moves_once_despite_crashes_trades_and_leaves_without_nodes(
     with proven_copy(proven_template, tmp_path / "node") as node:
         join(node, run, monkeypatch)
         assert "E105" in run("proven move 101 USD", 1)
-        move("USD 30")
+        move("30 USD")
         signed, wallet, proven = dollars(run)
         assert (round(signed), round(wallet), proven) == (70, 500, 30)
         run(f"proven deposit 10 XOM {BOB}")
@@ -90,7 +90,7 @@ def test_a_trader_moves_once_despite_crashes_trades_and_leaves_without_nodes(
             "orders"
         ]
         assert (order["filled"], order["state"]) == ("2", "final")
-        move("USD 10 --to signed")
+        move("10 USD --to signed")
         assert dollars(run) == (signed + 10, wallet, Decimal("17.89"))
         assert "safe even if all do" in run("wallet balance")
         assert "no final withdrawal" in run("proven claim")
