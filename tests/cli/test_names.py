@@ -57,7 +57,7 @@ def test_money_goes_to_a_name_and_all_of_it_if_wanted(
     assert trade("account", "list", "@penny", "--json")["accounts"][0]["address"] == address
     paid = trade("account", "transfer", "0.25", "BTC", "--to", "penny", *payer)
     assert f"penny is {address}".lower() in paid.err.lower()
-    trade("account", "transfer", "btc", "ALL", "penny", *payer)
+    trade("account", "transfer", "ALL", "btc", "--to", "penny", *payer)
     assert trade("account", "penny", "--json")["balances"][1]["free"] == "2"
     assert "has no free BTC" in trade("withdraw", "all", "BTC", *payer, code=2).err
     assert trade("withdraw", "all", "BTC", *payee, "--json")["amount"] == "2"

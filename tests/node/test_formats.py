@@ -15,8 +15,8 @@ import trio
 from outcry.chat import Say, sign_message
 from outcry.chat.message import admit_message
 from outcry.consensus.evidence import Slot
-from outcry.exchange.admission import SINCE
 from outcry.exchange.envelope import seal_envelope
+from outcry.exchange.protocol import FEATURE_OF
 from outcry.exchange.types.actions import Lifetime, SelfTrade, Side, Trigger
 from outcry.exchange.types.pauses import Pause
 from outcry.exchange.types.receipt import Receipt
@@ -136,7 +136,7 @@ def test_the_records_have_these_fields() -> None:
     known = {described(kind): kind for kind in all_records()}
     assert [line for line in RECORDS if line not in known] == []
     fields = [get_type_hints(known[line], include_extras=True).values() for line in RECORDS]
-    needed = {described(kind) for hint in chain(SINCE, *fields) for kind in inside(hint)}
+    needed = {described(kind) for hint in chain(FEATURE_OF, *fields) for kind in inside(hint)}
     assert needed - set(RECORDS) == set()
 
 

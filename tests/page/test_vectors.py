@@ -9,7 +9,7 @@ import pytest
 from eth_account import Account
 from eth_account.messages import encode_typed_data
 
-from outcry.exchange.admission import SINCE
+from outcry.exchange.protocol import FEATURE_OF
 from outcry.exchange.types.scopes import Scope
 from outcry.features.loans.rules import Loans
 from outcry.features.loans.types.actions import Bid, Deal
@@ -45,7 +45,7 @@ def test_another_implementation_of_typed_data_signs_the_withdrawal_alike():
 
 
 def test_every_action_but_those_of_validators_and_of_private_payments_has_a_vector():
-    wanted = {kind for kind in SINCE if kind.scope != Scope.STAKE} - {
+    wanted = {kind for kind in FEATURE_OF if kind.scope != Scope.STAKE} - {
         *Notes.actions,
         *Loans.actions,
     }

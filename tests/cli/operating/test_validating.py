@@ -182,7 +182,7 @@ def test_an_operators_life(told: Outcry, network: Living) -> None:
     assert (eve["status"], eve["stake"]) == ("voting", 2 * STAKE_MIN)
     assert eve["keys"]["address"].startswith("/ip4/127.0.0.1/tcp/4077/p2p/")
     text = told("validator", "status").out
-    assert "smallest stake to join: 1700 ETH" in text
+    assert "smallest stake to join: 1000 ETH" in text
     assert re.search(r"eve +│ voting", text)
     assert "voting in epoch" in told("validator", "status", "eve").out
 

@@ -16,11 +16,11 @@ from outcry.client import Viewer
 from outcry.client.faults import NodeMisbehaved
 from outcry.client.transport import pages
 from outcry.exchange import queries
-from outcry.exchange.admission import SINCE
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.matching.fillability import FOK_MAKERS_MAX
 from outcry.exchange.money.accounts import KEYS_PER_ACCOUNT_MAX
 from outcry.exchange.orders.places import PLACES_PER_ACCOUNT_MAX
+from outcry.exchange.protocol import FEATURE_OF
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, MARKETS_EVER_ITEMS_MAX, Offer
 from outcry.exchange.types.genesis import (
     COPIES_MAX,
@@ -193,7 +193,10 @@ BOUNDS = [
     (ENVELOPES_ITEMS_MAX, "Results.results"),
     (POSTS_ITEMS_MAX, "AllSaid.results"),
     (NAMES_ITEMS_MAX, "Names.names"),
-    (MARKETS_EVER_ITEMS_MAX + 2 * len(SINCE), "Status.paused"),  # markets, actions and features
+    (
+        MARKETS_EVER_ITEMS_MAX + 2 * len(FEATURE_OF),
+        "Status.paused",
+    ),  # markets, actions and features
     (ROOMS_ITEMS_MAX, "Rooms.rooms"),
     (LISTING_REPORTS_MAX, "ReportedListingView.reports"),
     (REGISTRATIONS_ITEMS_MAX, "ReportedListingView.dismissed_by"),
