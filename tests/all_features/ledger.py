@@ -317,8 +317,8 @@ def _admitted(ledger: Ledger, event: TokenAdmitted) -> None:
 
 @rule(events.Withdrawn)
 def _withdrawn(ledger: Ledger, event: events.Withdrawn) -> None:
-    purpose = "withdraw", event.token, event.recipient
-    ledger.mandates.use(event.source, event.account, event.units, purpose)
+    purposes = [("withdraw", token, event.recipient) for token in (event.token, ANY)]
+    ledger.mandates.use(event.source, event.account, event.units, *purposes)
     ledger.add(event.account, WALLET, event.token, -event.units)
     ledger.supply[event.token] -= event.units
 
@@ -329,7 +329,7 @@ def _transferred(ledger: Ledger, event: events.Transferred) -> None:
     owner_of = ledger.mandates.owner_of
     purposes = [("pay", token, event.recipient) for token in (event.token, ANY)]
     if owner_of(event.recipient) == owner_of(event.account):
-        purposes.append(("transfer", event.token))
+        purposes += [("transfer", token) for token in (event.token, ANY)]
     returns = event.account in ledger.isolated and event.recipient == owner_of(event.account)
     is_rule = any(part.allows(event) for part in (ledger.locks, ledger.shop, ledger.funds))
     is_rule = is_rule or event.account == PROVERS  # the check `proven` has its amounts

@@ -235,9 +235,8 @@ class Mandates:
             case core.CloseAccount():
                 yield ("close positions",), ALL
                 yield ("unbond",), ALL
-                for token in self._tokens:
-                    yield ("transfer", token), ALL
-                    yield ("withdraw", token, self.owner_of(sender)), ALL
+                yield ("transfer", ANY), ALL  # also a token that is admitted while this waits
+                yield ("withdraw", ANY, self.owner_of(sender)), ALL
             case ProposeToken() if staking := genesis.staking:
                 yield ("pay", staking.token, burn_address(self._network)), staking.stake_min // 10
             case shop.ShopAction():

@@ -92,6 +92,7 @@ class Histories(_Calm, BySeed):
         return None
 
 
+_ALL_BUT_PERPETUALS = "in [it for it in hooks.begin_block if it.__self__ is not self.perpetuals]:"
 _TAKE_OVER = """other = clearing.of(clearing.insurance)
     clearing.pay_in(other, clearing.insured // 2)
     has = abs(total)"""
@@ -117,7 +118,7 @@ ELSEWHERE = [  # number, name, the mistake, where, and what is changed
      (Perpetuals._needs_prices, "one.holders", "False")),
     (3, "withdrawals-before-liquidations", "Prices are updated after the transactions.",
      "Drift 2022",
-     (Exchange.apply, "in hooks.begin_block:", "in hooks.begin_block[:-1]:"),
+     (Exchange.apply, "in hooks.begin_block:", _ALL_BUT_PERPETUALS),
      (Perpetuals.end_block, "if self._isolation.accounts:", "if self.begin_block():")),
     (4, "open-profit-may-leave", "Open profit can be taken out.", "Mango 2022",
      (Funds.withdrawable, "margin.realisable()", "margin.value()")),
