@@ -26,8 +26,8 @@ from outcry.cli.other_balances import (
 )
 from outcry.cli.output import instant, print_json, print_remarks, print_table
 from outcry.cli.parsing.group import ShowsByDefault
+from outcry.cli.payments import payment
 from outcry.cli.wallet.everything import UnwindOption, free_everything, say_step
-from outcry.cli.wallet.payments import payment
 from outcry.cli.whole_balance import amount_text, free_amount, left_behind
 
 if TYPE_CHECKING:

@@ -4,9 +4,9 @@ import sys
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from outcry.cli.opened_wallet import open_wallet, opened_wallet, warn_by_node
 from outcry.cli.options import bare, is_name, is_number
 from outcry.cli.output import confirm, progress_paused, say
-from outcry.cli.wallet.opening import open_wallet, opened_wallet, warn_by_node
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable

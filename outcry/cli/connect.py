@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 import typer
 
 from outcry.cli.account_names import address_of, check_who
+from outcry.cli.opened_wallet import open_wallet, opened_wallet, warn_by_node
 from outcry.cli.option_groups import OwnerOptions, OwnerSendOptions
 from outcry.cli.options import (
     MAIN_ACCOUNT,
@@ -29,8 +30,7 @@ from outcry.cli.output import (
     progress_paused,
     say,
 )
-from outcry.cli.wallet.opening import open_wallet, opened_wallet, warn_by_node
-from outcry.cli.wallet.payments import is_paying, note_payments
+from outcry.cli.payments import is_paying, note_payments
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:

@@ -21,7 +21,7 @@ from outcry.cli.output import (
     size_text,
     transferred,
 )
-from outcry.cli.wallet.payments import payment
+from outcry.cli.payments import payment
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:

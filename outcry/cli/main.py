@@ -11,10 +11,10 @@ from typing import Annotated
 import typer
 
 from outcry.cli.connect import speak_through_vault
+from outcry.cli.opened_wallet import allow_unrecorded, warn_at_end
 from outcry.cli.output import explain as explain
 from outcry.cli.output import write_any_text
 from outcry.cli.registry import Commands, all_commands
-from outcry.cli.wallet.opening import allow_unrecorded, warn_at_end
 from outcry.primitives.faults import Fault
 from outcry.primitives.runtime.collector import collect_rarely
 from outcry.primitives.runtime.installing import install_advice

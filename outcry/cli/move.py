@@ -6,11 +6,11 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli.connect import as_viewer, money_may_be_left, open_trader
+from outcry.cli.opened_wallet import allows_unrecorded, open_wallet, warn_by_node
 from outcry.cli.option_groups import App, OwnerOptions
 from outcry.cli.options import EvmOption, YesOption
 from outcry.cli.output import confirm, if_unfinished, instant, print_json, say, waiting_may_end
 from outcry.cli.wallet.everything import UnwindOption, free_everything
-from outcry.cli.wallet.opening import allows_unrecorded, open_wallet, warn_by_node
 
 if TYPE_CHECKING:
     from outcry.client import Viewer, Wallet

@@ -18,7 +18,7 @@ from outcry.cli.order.options import (
 )
 from outcry.cli.order.price_check import YesOption, confirm_price
 from outcry.cli.output import print_json, print_table
-from outcry.cli.wallet.payments import payment
+from outcry.cli.payments import payment
 from outcry.cli.whole_balance import is_all, order_size
 
 if TYPE_CHECKING:

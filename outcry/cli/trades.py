@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli.connect import ask, open_trader, open_viewer
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App, TraderOptions
 from outcry.cli.options import FollowOption, FromOption, LimitOption, MarketArgument, ToOption
 from outcry.cli.output import print_json, print_json_line, print_table
-from outcry.cli.wallet.opening import open_wallet
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

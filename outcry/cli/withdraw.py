@@ -17,13 +17,13 @@ from outcry.cli.connect import (
     say_done,
     sending_may_end,
 )
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App
 from outcry.cli.options import AmountArgument, EvmOption
 from outcry.cli.output import instant, print_json, progress
+from outcry.cli.payments import payment
 from outcry.cli.wallet.everything import withdraw_everything
-from outcry.cli.wallet.opening import open_wallet
 from outcry.cli.wallet.other_chains import check_for_vault, swap_with_chain
-from outcry.cli.wallet.payments import payment
 from outcry.cli.wallet.transfer_options import ChainTransfer, TransferOptions
 from outcry.cli.wallet.withdrawal_waits import announce_wait, preview_lines
 from outcry.cli.whole_balance import free_amount, free_units, is_all, left_behind

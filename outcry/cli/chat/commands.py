@@ -10,6 +10,7 @@ import typer
 
 from outcry.cli.chat import group
 from outcry.cli.connect import as_viewer
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App, OwnerOptions, QueryOptions, TraderOptions
 from outcry.cli.options import (
     MAIN_ACCOUNT,
@@ -21,7 +22,6 @@ from outcry.cli.options import (
     span,
 )
 from outcry.cli.output import check_target, print_json, print_json_line
-from outcry.cli.wallet.opening import open_wallet
 from outcry.primitives.text.wording import quoted
 
 if TYPE_CHECKING:

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Annotated, Any, TypeVar
 import typer
 
 from outcry.cli.account_names import address_of
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App, OwnerOptions
 from outcry.cli.options import passphrase
 from outcry.cli.output import if_unfinished, person, print_json, print_table, who_text
-from outcry.cli.wallet.opening import open_wallet
 
 if TYPE_CHECKING:
     from outcry.client import Trader

@@ -13,6 +13,7 @@ import typer
 
 from outcry.cli.account_names import address_of
 from outcry.cli.connect import as_trader, as_viewer
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App, TraderOptions
 from outcry.cli.options import (
     WALLET_PASSPHRASE_VARIABLE,
@@ -27,7 +28,6 @@ from outcry.cli.options import (
 from outcry.cli.output import instant, print_json, print_json_line, say
 from outcry.cli.page import PORT_NUMBER_MAX
 from outcry.cli.wallet.api_key import DAYS_DEFAULT, SECONDS_PER_DAY
-from outcry.cli.wallet.opening import open_wallet
 from outcry.node.passphrase import PASSPHRASE_VARIABLE, given_passphrase
 
 if TYPE_CHECKING:

@@ -3,9 +3,9 @@
 import typer
 
 from outcry.cli.devnet.cluster import UP_DIRECTORY, DirectoryOption, running_cluster
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption
 from outcry.cli.output import print_json, progress
-from outcry.cli.wallet.opening import open_wallet
 
 
 def faucet(

@@ -17,10 +17,10 @@ from outcry.cli.exits.vault import (
     pay,
     send,
 )
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App
 from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption
 from outcry.cli.output import instant, print_json, print_table, progress
-from outcry.cli.wallet.opening import open_wallet
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

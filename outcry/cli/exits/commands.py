@@ -27,10 +27,10 @@ from outcry.cli.exits.vault import (
     notes_recipient,
     open_vault,
 )
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App
 from outcry.cli.options import MAIN_ACCOUNT, WALLET_DEFAULT, JsonOption, WalletOption
 from outcry.cli.output import check_folder, print_json_line, say, waiting_may_end
-from outcry.cli.wallet.opening import open_wallet
 from outcry.features.parts.cli import CliPart
 
 if TYPE_CHECKING:

@@ -26,10 +26,10 @@ from outcry.cli.exits.vault import (
     pay_notes,
     send,
 )
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App
 from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption
 from outcry.cli.output import print_json, say
-from outcry.cli.wallet.opening import open_wallet
 
 if TYPE_CHECKING:
     from outcry.settlement import Chain, Exits, Payment, TokenDeployment

@@ -24,11 +24,11 @@ import typer
 
 from outcry.cli.account_names import check_who, shown_address
 from outcry.cli.connect import open_trader, open_viewer
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App, OwnerOptions
 from outcry.cli.options import EvmOption, OwnerArgument, chain_endpoints
 from outcry.cli.options import moment as read_moment
 from outcry.cli.output import check_target, instant, say
-from outcry.cli.wallet.opening import open_wallet
 from outcry.primitives.text.human_text import harmless
 from outcry.primitives.text.times import read_time
 

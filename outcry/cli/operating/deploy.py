@@ -8,10 +8,10 @@ import typer
 
 from outcry.cli.exits.vault import RpcOption
 from outcry.cli.faults import NodeExists
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App
 from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption, chain_endpoints
 from outcry.cli.output import check_target, print_json, print_table, progress, say, waiting_may_end
-from outcry.cli.wallet.opening import open_wallet
 from outcry.primitives.amounts import COIN_DECIMALS, parse_units, to_tokens
 
 if TYPE_CHECKING:

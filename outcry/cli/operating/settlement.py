@@ -8,12 +8,12 @@ import typer
 from outcry.cli.exits import charge
 from outcry.cli.exits.tables import ReplayOption, TableOption, TableSources
 from outcry.cli.exits.vault import RpcOption, VaultOption, amount_text, follow, open_vault, send
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.operating import deploy
 from outcry.cli.operating.alarms import commands as alarms
 from outcry.cli.option_groups import App
 from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption
 from outcry.cli.output import instant, print_json, print_table, progress
-from outcry.cli.wallet.opening import open_wallet
 from outcry.cli.whole_balance import is_all
 
 if TYPE_CHECKING:

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli.connect import open_trader
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App, SendOptions, TraderOptions
 from outcry.cli.options import LimitOption
 from outcry.cli.order import follow, history
@@ -44,7 +45,6 @@ from outcry.cli.order.placing import Placing, Rows, order_row, send_orders, send
 from outcry.cli.order.price_check import YesOption, check_of, check_of_replacement, confirm_price
 from outcry.cli.order.waiting import list_waiting, one_cancels_other, place_when, trail
 from outcry.cli.output import print_json, print_table, progress, say
-from outcry.cli.wallet.opening import open_wallet
 from outcry.cli.whole_balance import order_size
 from outcry.features.perpetuals.cli.leverage import (
     IsolatedOption,

@@ -5,13 +5,13 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli.connect import open_trader
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App, TraderOptions
 from outcry.cli.options import FromOption, LimitOption, ToOption
 from outcry.cli.order.cancelling import order_name
 from outcry.cli.order.options import MarketArgument, MarketOption, OrderArgument
 from outcry.cli.order.placing import REASONS, Rows, order_row
 from outcry.cli.output import instant, print_json, print_rows
-from outcry.cli.wallet.opening import open_wallet
 
 if TYPE_CHECKING:
     from outcry.client import FillView, Grid, OrderView, Trader

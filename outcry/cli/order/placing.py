@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, Any
 import typer
 
 from outcry.cli.connect import after_execution, finish, open_trader, say_done, sending_may_end
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import OwnerSendOptions
 from outcry.cli.order.parents import parent_row
 from outcry.cli.output import print_json
-from outcry.cli.wallet.opening import open_wallet
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:

@@ -5,6 +5,7 @@ from typing import TYPE_CHECKING, Annotated, Literal
 import typer
 
 from outcry.cli.connect import open_trader
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import SendOptions, TraderOptions
 from outcry.cli.order.accounts import unlisted_remarks
 from outcry.cli.order.cancelling import order_name
@@ -22,7 +23,6 @@ from outcry.cli.order.parents import parent_row
 from outcry.cli.order.placing import Rows, send_orders, waiting_row
 from outcry.cli.order.price_check import YesOption, check_of_stop, confirm_price
 from outcry.cli.output import print_json, print_table
-from outcry.cli.wallet.opening import open_wallet
 
 if TYPE_CHECKING:
     from outcry.client import Submission, Trader

@@ -9,10 +9,10 @@ import typer
 
 from outcry.cli.account_names import shown_account
 from outcry.cli.connect import ask, open_trader
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import TraderOptions
 from outcry.cli.options import EvmOption, is_number
 from outcry.cli.output import progress, say
-from outcry.cli.wallet.opening import open_wallet
 
 if TYPE_CHECKING:
     from outcry.answers.holdings import OwnerHoldings

@@ -5,11 +5,11 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App
 from outcry.cli.options import WALLET_DEFAULT, JsonOption, TokenArgument, WalletOption, YesOption
 from outcry.cli.output import confirm, if_unfinished, print_json, print_table, progress, say
 from outcry.cli.routing.connecting import RoutingOptions, SigningOptions, with_routing
-from outcry.cli.wallet.opening import open_wallet
 from outcry.cli.whole_balance import is_all
 
 if TYPE_CHECKING:

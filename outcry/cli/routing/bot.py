@@ -10,11 +10,11 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli.connect import open_trader
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App, TraderOptions
 from outcry.cli.options import NODE_DEFAULT, NodeOption
 from outcry.cli.output import instant, print_json_line
 from outcry.cli.routing.connecting import DryRunOption, RoutingOptions, open_routing
-from outcry.cli.wallet.opening import open_wallet
 from outcry.primitives.text.human_text import harmless
 from outcry.routing.locations import records_folder
 

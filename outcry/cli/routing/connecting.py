@@ -15,10 +15,10 @@ from typing import TYPE_CHECKING, Annotated, TypeVar
 import typer
 
 from outcry.cli.connect import open_trader
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import OwnerOptions
 from outcry.cli.options import EvmOption, NodeOption, YesOption, chain_endpoints
 from outcry.cli.output import say
-from outcry.cli.wallet.opening import open_wallet
 from outcry.routing.locations import SETTINGS_VARIABLE, records_folder, settings_path
 
 if TYPE_CHECKING:

@@ -6,10 +6,10 @@ from typing import Annotated
 
 import typer
 
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App
 from outcry.cli.output import waiting_may_end
 from outcry.cli.routing.portfolio_options import PortfolioOptions
-from outcry.cli.wallet.opening import open_wallet
 
 EVERY_S_MIN = 0.1
 

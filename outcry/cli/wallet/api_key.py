@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli.connect import finish, open_trader
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import TraderOptions
 from outcry.cli.options import LightOption, days_in, is_number, passphrase
 from outcry.cli.output import if_unfinished, print_json, progress, say
-from outcry.cli.wallet.opening import open_wallet
 
 if TYPE_CHECKING:
     from outcry.client import Wallet

@@ -8,6 +8,7 @@ import typer
 
 from outcry.cli.account_names import check_who, receiver_of
 from outcry.cli.connect import as_trader, finish, money_may_be_left, open_trader, send
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App, OwnerOptions, OwnerSendOptions, SendOptions, TraderOptions
 from outcry.cli.options import (
     MAIN_ACCOUNT,
@@ -19,15 +20,14 @@ from outcry.cli.options import (
 )
 from outcry.cli.other_balances import money_elsewhere, remark_fields, remark_on_end
 from outcry.cli.output import instant, print_json, print_table, progress, say, waiting_may_end
+from outcry.cli.payments import payment
 from outcry.cli.remarks import Remark
 from outcry.cli.routing import addresses
 from outcry.cli.wallet.api_key import api_key
 from outcry.cli.wallet.ended import mark_as_ended, print_ended
 from outcry.cli.wallet.files import import_key, new, new_key, recover, show
 from outcry.cli.wallet.held import HeldUnits, proven_units, told_units
-from outcry.cli.wallet.opening import open_wallet
 from outcry.cli.wallet.other_chains import check_for_vault, swap_with_chain
-from outcry.cli.wallet.payments import payment
 from outcry.cli.wallet.secret_keys import change_passphrase, export_key, show_phrase
 from outcry.cli.wallet.sign_in import sign_in
 from outcry.cli.wallet.transfer_options import ChainTransfer, TransferOptions

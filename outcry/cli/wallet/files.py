@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.options import (
     WALLET_DEFAULT,
     JsonOption,
@@ -18,7 +19,6 @@ from outcry.cli.options import (
     wallet_passphrase,
 )
 from outcry.cli.output import print_json, progress, say
-from outcry.cli.wallet.opening import open_wallet
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:

@@ -4,6 +4,7 @@ from typing import Annotated, Literal
 
 import typer
 
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.options import (
     WALLET_DEFAULT,
     JsonOption,
@@ -13,7 +14,6 @@ from outcry.cli.options import (
     new_passphrase,
 )
 from outcry.cli.output import confirm, print_json, progress, say
-from outcry.cli.wallet.opening import open_wallet
 
 _WORDS_IN_LINE = 4
 _WITHOUT_NOTES = (

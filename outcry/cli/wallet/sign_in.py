@@ -5,9 +5,9 @@ from typing import Any
 import typer
 
 from outcry.cli.connect import open_trader
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import TraderOptions
 from outcry.cli.output import print_json, say
-from outcry.cli.wallet.opening import open_wallet
 
 
 def sign_in(options: TraderOptions) -> None:

@@ -8,10 +8,10 @@ import typer
 
 from outcry.cli import output
 from outcry.cli.exits.vault import RpcOption, VaultOption, open_vault, send
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App
 from outcry.cli.options import WALLET_DEFAULT, ConfigOption, JsonOption, WalletOption, YesOption
 from outcry.cli.output import check_target, print_json, progress, say
-from outcry.cli.wallet.opening import open_wallet
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:

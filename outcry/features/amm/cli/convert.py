@@ -7,7 +7,7 @@ import typer
 from outcry.cli.account_names import check_who, receiver_of
 from outcry.cli.connect import after_execution, finish
 from outcry.cli.option_groups import App
-from outcry.cli.wallet.payments import payment
+from outcry.cli.payments import payment
 from outcry.cli.whole_balance import free_amount
 from outcry.features.amm.cli.previews import (
     Fields,

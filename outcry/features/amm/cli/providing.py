@@ -10,7 +10,7 @@ from outcry.cli.connect import after_execution, finish
 from outcry.cli.option_groups import App, SendOptions
 from outcry.cli.options import MarketArgument
 from outcry.cli.output import say
-from outcry.cli.wallet.payments import payment
+from outcry.cli.payments import payment
 from outcry.cli.whole_balance import free_amount, is_all
 from outcry.features.amm.cli.previews import (
     FairPriceOption,

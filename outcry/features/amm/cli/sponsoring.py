@@ -7,7 +7,7 @@ import typer
 from outcry.cli.connect import send
 from outcry.cli.option_groups import App, SendOptions
 from outcry.cli.options import AmountArgument, MarketArgument, OnlyTokenArgument, TokenArgument
-from outcry.cli.wallet.payments import payment
+from outcry.cli.payments import payment
 from outcry.cli.whole_balance import amount_text, check_token, free_amount
 
 if TYPE_CHECKING:

@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli.connect import as_trader, ask, finish, sending_may_end, whose
+from outcry.cli.opened_wallet import warn_by_node
 from outcry.cli.option_groups import App, OwnerOptions, QueryOptions
 from outcry.cli.options import JsonOption, passphrase
 from outcry.cli.output import confirm, instant, print_json, print_table, progress, say
-from outcry.cli.wallet.opening import warn_by_node
 from outcry.features.credentials.cli.options import check_new
 from outcry.primitives.text.human_text import harmless
 

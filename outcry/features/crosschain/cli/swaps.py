@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Annotated, TypeAlias
 import typer
 
 from outcry.cli.connect import as_trader, open_trader
+from outcry.cli.opened_wallet import check_later, open_wallet, warn_by_node
 from outcry.cli.option_groups import App, OwnerOptions
 from outcry.cli.options import ChainsOption
 from outcry.cli.output import print_json, print_table
-from outcry.cli.wallet.opening import check_later, open_wallet, warn_by_node
 from outcry.features.crosschain.cli.following import following, result_line, swap_fields
 
 if TYPE_CHECKING:

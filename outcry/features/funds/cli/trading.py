@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli.connect import as_trader, send
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App, OwnerSendOptions
 from outcry.cli.output import instant, print_json, say, waiting_may_end
-from outcry.cli.wallet.opening import open_wallet
 from outcry.features.amm.cli.previews import FairPriceOption, Fields, money, money_text
 from outcry.features.funds.cli.previews import (
     Confirmation,

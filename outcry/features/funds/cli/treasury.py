@@ -9,7 +9,7 @@ import typer
 from outcry.cli.connect import ask, send
 from outcry.cli.option_groups import App, OwnerSendOptions, QueryOptions
 from outcry.cli.output import instant, print_json, print_table
-from outcry.cli.wallet.payments import payment
+from outcry.cli.payments import payment
 from outcry.features.amm.cli.previews import Fields, money, money_text, percent
 from outcry.features.funds.cli.previews import FundArgument, SlippageOption
 

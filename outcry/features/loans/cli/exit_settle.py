@@ -16,10 +16,10 @@ from outcry.cli.exits.vault import (
     saved_pool,
     send,
 )
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App
 from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption, passphrase
 from outcry.cli.output import instant, print_json, print_table, progress
-from outcry.cli.wallet.opening import open_wallet
 
 if TYPE_CHECKING:
     from outcry.features.loans.lib.keeper import Keeper

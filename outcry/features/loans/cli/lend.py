@@ -5,12 +5,12 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli.connect import ask
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App, OwnerOptions
 from outcry.cli.options import WALLET_DEFAULT, OnlyTokenArgument
 from outcry.cli.output import print_json, print_rows, print_table, say
 from outcry.cli.parsing.group import HELP_WORDS, Group
 from outcry.cli.scores import ppm_percent
-from outcry.cli.wallet.opening import open_wallet
 from outcry.cli.whole_balance import check_token, is_all
 from outcry.features.loans.cli.operations import amount_of, dealt_row, price_of, print_dealt
 from outcry.features.notes.cli import shielded_wallet

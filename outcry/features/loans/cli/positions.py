@@ -5,10 +5,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import OwnerOptions
 from outcry.cli.options import OnlyTokenArgument
 from outcry.cli.output import print_json, print_rows, say
-from outcry.cli.wallet.opening import open_wallet
 from outcry.cli.whole_balance import check_token
 from outcry.features.loans.cli.operations import dealt_row, position_row, print_dealt
 from outcry.features.notes.cli import shielded_wallet

@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli.connect import ask, through_restarts
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import OwnerOptions, QueryOptions
 from outcry.cli.options import WALLET_DEFAULT, JsonOption, LimitOption, WalletOption, YesOption
 from outcry.cli.output import confirm, instant, print_json, print_rows, say
-from outcry.cli.wallet.opening import open_wallet
 from outcry.features.notes.cli.shielded_wallet import (
     StatusLine,
     ViewingKeyOption,

@@ -7,11 +7,11 @@ import typer
 
 from outcry.cli.account_names import check_who, receiver_of
 from outcry.cli.connect import finish, open_trader, say_done, sending_may_end
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import SendOptions
 from outcry.cli.options import AmountArgument, TokenArgument, YesOption, is_name
 from outcry.cli.output import confirm, instant, print_json, say
-from outcry.cli.wallet.opening import open_wallet
-from outcry.cli.wallet.payments import payment
+from outcry.cli.payments import payment
 from outcry.cli.whole_balance import is_all, left_behind
 from outcry.features.notes.cli.balances import row_of
 from outcry.features.notes.cli.shielded_wallet import (

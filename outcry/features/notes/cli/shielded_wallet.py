@@ -16,9 +16,9 @@ from outcry.cli.connect import (
     open_viewer,
     speaks_through_vault,
 )
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import OwnerOptions
 from outcry.cli.output import LINE_S, confirm_limit, say, waiting_may_end
-from outcry.cli.wallet.opening import open_wallet
 
 if TYPE_CHECKING:
     from outcry.client import Viewer, Wallet

@@ -5,6 +5,7 @@ from typing import Annotated
 
 import typer
 
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.options import (
     WALLET_DEFAULT,
     JsonOption,
@@ -14,7 +15,6 @@ from outcry.cli.options import (
     wallet_passphrase,
 )
 from outcry.cli.output import confirm, print_json, progress, say
-from outcry.cli.wallet.opening import open_wallet
 from outcry.features.notes.cli.shielded_wallet import TEXT_BYTES_MAX, read_file
 
 

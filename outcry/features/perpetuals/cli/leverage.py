@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli.connect import open_trader
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import TraderOptions
 from outcry.cli.order.placing import Placing, result_rows
 from outcry.cli.order.price_check import check_fields, check_lines, check_of
 from outcry.cli.output import print_json, say
-from outcry.cli.wallet.opening import open_wallet
 from outcry.features.perpetuals.cli.markets import SLOW
 from outcry.features.perpetuals.cli.tables import position_row
 from outcry.primitives.text.human_text import harmless

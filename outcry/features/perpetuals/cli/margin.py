@@ -17,8 +17,8 @@ from outcry.cli.options import (
 )
 from outcry.cli.order.options import MarketOption
 from outcry.cli.output import if_unfinished, instant, print_json, print_remarks, print_rows
+from outcry.cli.payments import payment
 from outcry.cli.scores import ppm_percent
-from outcry.cli.wallet.payments import payment
 from outcry.cli.whole_balance import amount_text, free_amount, is_all, left_behind
 from outcry.features.perpetuals.cli.markets import BeforeOption
 from outcry.features.perpetuals.cli.remarks import other_margins

@@ -10,7 +10,7 @@ from outcry.cli.connect import as_viewer, ask, send
 from outcry.cli.option_groups import App, OwnerOptions, OwnerSendOptions, QueryOptions
 from outcry.cli.options import MAIN_ACCOUNT, OwnerArgument
 from outcry.cli.output import instant, print_json, print_table, size_text
-from outcry.cli.wallet.payments import payment
+from outcry.cli.payments import payment
 from outcry.features.pricing.cli.paying import PayOption, agreed_fee
 
 if TYPE_CHECKING:

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli.connect import ask, open_viewer
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.operating.init import LightOption
 from outcry.cli.option_groups import App, QueryOptions
 from outcry.cli.options import (
@@ -23,7 +24,6 @@ from outcry.cli.options import (
     YesOption,
 )
 from outcry.cli.output import confirm, print_json, say
-from outcry.cli.wallet.opening import open_wallet
 from outcry.features.staking.cli.shared import (
     FollowOption,
     NodeFiles,

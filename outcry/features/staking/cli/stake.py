@@ -8,7 +8,7 @@ from outcry.cli.connect import ask, send, whose
 from outcry.cli.option_groups import App, OwnerSendOptions, QueryOptions, TraderOptions
 from outcry.cli.options import OnlyTokenArgument
 from outcry.cli.output import instant, print_json, print_table, say, warn
-from outcry.cli.wallet.payments import payment
+from outcry.cli.payments import payment
 from outcry.cli.whole_balance import check_token, free_amount, is_all
 from outcry.features.staking.cli import stake_texts as texts
 from outcry.features.staking.cli.shared import staker

@@ -7,7 +7,7 @@ import typer
 from outcry.cli.connect import after_execution, send
 from outcry.cli.option_groups import App, OwnerSendOptions
 from outcry.cli.options import OnlyTokenArgument
-from outcry.cli.wallet.payments import payment
+from outcry.cli.payments import payment
 from outcry.features.staking.cli.shared import staker
 from outcry.features.staking.cli.stake import send_unbonding
 from outcry.features.staking.cli.stake_texts import commission_text, pay_warnings

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Annotated, NamedTuple
 import typer
 
 from outcry.cli.connect import ask, open_viewer
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.operating.init import (
     API_DEFAULT,
     EVM_DEFAULT,
@@ -31,8 +32,7 @@ from outcry.cli.options import (
     WalletOption,
 )
 from outcry.cli.output import clear_terminal, print_json, print_json_line, say
-from outcry.cli.wallet.opening import open_wallet
-from outcry.cli.wallet.payments import payment
+from outcry.cli.payments import payment
 from outcry.cli.whole_balance import check_token, free_amount
 from outcry.features.staking.cli import registering, terms
 from outcry.features.staking.cli.setup import command as setup

@@ -74,7 +74,7 @@ def join(
     Anybody can join. The wallet only signs; if you run a validator, use its operator's. The secrets
     are drawn here and written nowhere. If this is interrupted, the file is unchanged: repeat it.
     """
-    from outcry.cli.wallet.opening import open_wallet
+    from outcry.cli.opened_wallet import open_wallet
     from outcry.primitives.secp256k1 import checksum_address
     from outcry.privacy.ceremony import files
 

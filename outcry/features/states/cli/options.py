@@ -14,9 +14,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli.devnet.cluster import UP_DIRECTORY
+from outcry.cli.opened_wallet import allows_unrecorded, open_wallet
 from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption, chain_endpoints
 from outcry.cli.output import print_json, progress, say, waiting_may_end
-from outcry.cli.wallet.opening import allows_unrecorded, open_wallet
 from outcry.primitives.amounts import UINT256_MAX, format_units, parse_units
 from outcry.primitives.codec import Malformed
 from outcry.primitives.text.human_text import harmless

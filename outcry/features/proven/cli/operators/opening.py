@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Annotated, Final
 import typer
 
 from outcry.cli.connect import as_viewer, check_pin
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.option_groups import App, OwnerOptions
 from outcry.cli.options import EvmOption, JsonOption, TokenArgument, YesOption, chain_endpoints
 from outcry.cli.output import check_target, confirm, counted, progress, say, waiting_may_end, warn
-from outcry.cli.wallet.opening import open_wallet
 from outcry.features.states.cli.options import amount_in, show_facts, stake_text
 from outcry.primitives.amounts import COIN_DECIMALS, format_units
 

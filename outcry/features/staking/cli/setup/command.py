@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.operating import init
 from outcry.cli.option_groups import App, OwnerOptions
 from outcry.cli.options import YesOption
 from outcry.cli.output import print_json, print_remarks
-from outcry.cli.wallet.opening import open_wallet
 from outcry.features.staking.cli import registering
 from outcry.features.staking.cli.setup.questions import answer
 
