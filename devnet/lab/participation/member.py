@@ -149,7 +149,10 @@ class Member:
         foundation, disk = self._foundation, self._disk
         genesis = foundation.agreement()
         replica = consensus.Replica(
-            genesis, self.habit.operator.signer, self._held.__contains__, foundation.timing
+            genesis,
+            self.habit.operator.signer,
+            self._held.__contains__,
+            self.habit.timing(foundation.timing),
         )
         self.replica, self.wake_at = replica, None
         first = self._begin(replica)

@@ -10,9 +10,9 @@ what its operator asks for. Its replica and its execution are everybody's.
 
 import random
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
-from outcry.consensus import Committee, Kind, decode_block
+from outcry.consensus import Committee, Kind, Timing, decode_block
 from outcry.consensus.certificate import Vote, sign_vote
 from outcry.devnet.lab.participation.operators import Operator
 from outcry.exchange.types.actions import Action
@@ -78,6 +78,10 @@ class Habit:
     def begin(self, epoch: int, _randomness: random.Random) -> None:
         """An epoch begins."""
         self.epoch = epoch
+
+    def timing(self, usual: Timing) -> Timing:
+        """The intervals and timeouts of its node."""
+        return usual
 
     def runs(self, epoch: int) -> bool:
         """Whether the process runs in an epoch at all."""
@@ -192,6 +196,10 @@ class Censoring(Habit):
     def __init__(self, operator: Operator, friends: Sequence[bytes]) -> None:
         super().__init__(operator)
         self._friends = frozenset((operator.address, *friends))
+
+    def timing(self, usual: Timing) -> Timing:
+        """The certificate comes when its block is overdue, so it must not wait any longer."""
+        return replace(usual, idle_interval_ms=0)
 
     def hears(self, kind: int, _payload: bytes, setting: Setting) -> bool:
         return kind not in (Kind.LINK, Kind.VOTE) or setting.speaker in self._friends
