@@ -106,6 +106,7 @@ class FullFleet:
     `epoch_ms` is the length of an epoch, 0 for a single one. `journal` opens vote journals.
     With `templates` off, first starts make their files themselves. With `staking` the genesis has
     stakes, which deposits bring, and the set of validators changes by what each of them does.
+    The limits on that change count in epochs, or in days of `day_ms`.
     """
 
     def __init__(
@@ -120,9 +121,10 @@ class FullFleet:
         journal: OpenJournal = open_journal,
         templates: bool = True,
         staking: bool = False,
+        day_ms: int | None = None,
     ) -> None:
         verify = ed25519.verify if signatures == "ed25519" else stand_in_verify
-        self._common = _common(tuple(powers), signatures, staking)
+        self._common = _common(tuple(powers), signatures, staking, day_ms)
         self.keys: list[Signer] = self._common.keys
         network = self._common.network
         first, name = network.first_set(), network.network_id()
@@ -162,12 +164,14 @@ class FullFleet:
 class _Common:
     """The parts that all fleets of the same validators share, made once."""
 
-    def __init__(self, powers: Sequence[int], signatures: str, staking: bool) -> None:
+    def __init__(
+        self, powers: Sequence[int], signatures: str, staking: bool, day_ms: int | None
+    ) -> None:
         make: Callable[[bytes], Signer] = StandInKey
         if signatures == "ed25519":
             make = ed25519.SigningKey
         self.keys = [make(_secret("consensus", index)) for index in range(len(powers))]
-        stakes = _staking(len(powers)) if staking else None
+        stakes = _staking(len(powers), day_ms) if staking else None
         self.network = _network(self.keys, powers, stakes)
         self.cid = cid_of(self.network.block())
         self.traders = _Traders(self.network)
@@ -183,11 +187,11 @@ class _Common:
 
 
 @cache
-def _common(powers: tuple[int, ...], signatures: str, staking: bool) -> _Common:
-    return _Common(powers, signatures, staking)
+def _common(powers: tuple[int, ...], signatures: str, staking: bool, day_ms: int | None) -> _Common:
+    return _Common(powers, signatures, staking, day_ms)
 
 
-def _staking(count: int) -> genesis.StakingGenesis:
+def _staking(count: int, day_ms: int | None) -> genesis.StakingGenesis:
     """Operators whose stakes are close to each other: nobody is out for having too little."""
     operators = [
         genesis.OperatorGenesis(
@@ -203,6 +207,7 @@ def _staking(count: int) -> genesis.StakingGenesis:
         inflation_ppm=genesis.INFLATION_DEFAULT_PPM,
         fee_share_ppm=genesis.FEE_SHARE_DEFAULT_PPM,
         unbonding_epochs=UNBONDING_EPOCHS,
+        day_ms=day_ms,
         seats=max(count, LEGACY_VALIDATORS_MAX),
     )
 
@@ -237,7 +242,7 @@ def _network(
     ]
     market = genesis.Market("XOM-USD", 0, 1, 10, 1, 1_000, 2_000)
     exchange = genesis.ExchangeGenesis(
-        chain_id=1,
+        chain_id=min(genesis.DEVELOPMENT_CHAINS),
         tokens=list(_TOKENS),
         markets=[market],
         fee_account=b"\x0f" * 20,

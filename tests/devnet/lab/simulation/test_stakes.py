@@ -96,15 +96,14 @@ def test_a_restart_computes_the_same_scores_and_sets_again(point: str) -> None:
     assert all(item[2] == computed[0][2] for item in computed)
 
 
-def test_another_standing_on_one_node_is_found() -> None:
+def test_another_election_on_one_node_is_found() -> None:
     world = World(staked())
     world.run_for(EPOCH_MS // 2)
     execution = full(world, 3)._execution
     assert execution is not None
     participation = execution.participation
     assert participation is not None
-    rules = participation.rules
-    participation.rules = replace(rules, stake_min=rules.stake_min + 2 * STAKE_STEP_UNITS)
+    participation._beacon = b"\x01" * 32  # which gives the next set its seed
     violation = world.run().violation
     assert violation is not None
     assert violation.check in ("same-computation", "no-local-fault", "conservation")

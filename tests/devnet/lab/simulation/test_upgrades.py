@@ -98,7 +98,7 @@ def test_who_is_late_stops_before_the_version_and_goes_on_once_upgraded(versions
     for index in range(4):
         cluster.upgrade(index, TWO)
     cluster.run_until(lambda: cluster.upgrades().version == NEXT)
-    start = cluster.upgrades().starts[0].epoch
+    start = cluster.upgrades().starts[-1].epoch
     cluster.run_until(lambda: 4 in cluster.ended)
     assert "E438" in cluster.ended[4]
     assert f"install a release that knows version {NEXT}" in cluster.ended[4]
@@ -140,7 +140,7 @@ def test_programs_that_mean_other_rules_by_a_number_do_not_go_there():
         cluster.upgrade(index, TWO if index < 3 else THREE)
     epoch = cluster.epoch()
     cluster.run_until(lambda: cluster.epoch() > epoch + 3)
-    assert cluster.upgrades().starts == ()
+    assert len(cluster.upgrades().starts) == len(KNOWN)
     assert cluster.upgrades().following.power == 3
 
 
