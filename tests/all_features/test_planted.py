@@ -12,7 +12,14 @@ from tests.sizes import sized
 
 HISTORIES_MAX = 200  # usually it takes fewer than twenty
 # Tried first: the search for them is long.
-KNOWN_SEEDS = sized({}, {})
+KNOWN_SEEDS = sized(
+    {
+        planted.negative_child: [192],
+        planted.exit_in_closed_market: [291],
+        planted.endless_market_end: [404],
+    },
+    {},
+)
 
 
 def has_parent_orders(scenario):
