@@ -6,6 +6,7 @@ import msgspec
 
 from outcry.consensus import Broadcast, Kind, QuorumCertificate, Replica, Send, Timing
 from outcry.consensus.certificate import (
+    Timeout,
     TimeoutCertificate,
     TimeoutSignature,
     check_quorum,
@@ -144,19 +145,31 @@ BLACKOUT = Directed(
 )
 
 
-def crash_on_timeouts(world: World) -> None:
-    """The process of validator 1 ends soon after it gave up a round, and starts again."""
-    say = world._say
-    crashed: set[bytes] = set()
+def certify_between_two_timeouts(world: World) -> None:
+    """Validator 1 gives up round 2, restarts, and only then hears that round 1 was certified.
 
-    def say_before_crash(process, to, kind, payload):
-        say(process, to, kind, payload)
-        if kind == Kind.TIMEOUT and process.index == 1 and payload not in crashed:
-            crashed.add(payload)
+    Until then, validator 0 alone gets the votes and is not heard. Nobody can leave round 2.
+    """
+    send, healed_ms = world._send, world.now_ms() + world.scenario.heal_ms
+    has_restarted = False
+
+    def scripted(sender, to, kind, payload):
+        nonlocal has_restarted
+        is_second = kind == Kind.TIMEOUT and _round_of(payload) == 2
+        if is_second and sender == 1 and not has_restarted:
+            has_restarted = True
             world.later(2, lambda: world.crash(1))
             world.later(20, lambda: world.start(1))
+        is_lost = (is_second and sender != 0) or (kind == Kind.VOTE and to != 0)
+        is_unheard = sender == 0 and not (has_restarted and to == 1)
+        if world.now_ms() >= healed_ms or not (is_lost or is_unheard):
+            send(sender, to, kind, payload)
 
-    world._say = say_before_crash
+    world._send = scripted
+
+
+def _round_of(timeout: bytes) -> int:
+    return codec.decode(Timeout, timeout, bytes_max=len(timeout)).round
 
 
 MUTANTS = [
@@ -185,11 +198,9 @@ MUTANTS = [
         "docs/internals/consensus.md",
         lambda: not_journaled("timeout"),
         Directed(
-            scenario(
-                heal_ms=4_000,
-                weather=Weather(drop_ppm=150_000, slow_ppm=350_000, slow_ms=1_500),
-            ),
-            steps=((1, crash_on_timeouts),),
+            scenario(heal_ms=3_000),
+            steps=((1, certify_between_two_timeouts),),
+            leaders=lambda round_: (round_ + 2) % 4,
         ),
         "one-signature-per-slot",
     ),
