@@ -17,7 +17,7 @@ COMMIT = $(shell git rev-parse HEAD 2>/dev/null || echo none)
 # Where this is set, each of the many processes that a target starts compiles all modules anew.
 export PYTHONDONTWRITEBYTECODE :=
 
-.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-cluster test-long test-slow test-essential test-realtime test-others rehearsal soak page-testing mutants contract-mutants setup-extras model lint docs bench profile lock clean distclean
+.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-cluster test-long test-slow test-essential test-realtime test-others rehearsal soak predecessor page-testing mutants contract-mutants setup-extras model lint docs bench profile lock clean distclean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' Makefile
@@ -51,22 +51,22 @@ devnet: $(if $(filter --chains,$(ARGS)),setup,setup-run) ## a network on this ma
 test: setup ## what runs quickly in one process, and one order from deposit to withdrawal on real validators
 	@$(PYTEST) -m "not (cluster or process or long or lint)" $(ARGS)
 
-test-cluster: page-testing ## real processes: validators, programs, browsers, Kubo and anvil
+test-cluster: page-testing predecessor ## real processes: validators, programs, browsers, Kubo and anvil
 	@$(PYTEST) -m "$(CLUSTER_TESTS)" $(ARGS)
 
 test-long: setup ## searches (OUTCRY_LONG_MINUTES), planted mistakes, slow tests; OUTCRY_TEST_FULL=1 for full sizes
 	@$(PYTEST) --hypothesis-profile=long -m "$(LONG_TESTS)" $(ARGS)
 
-test-slow: page-testing ## test-cluster and test-long in one run, which takes less time than two
+test-slow: page-testing predecessor ## test-cluster and test-long in one run, which takes less time than two
 	@$(PYTEST) --hypothesis-profile=long -m "($(CLUSTER_TESTS)) or ($(LONG_TESTS))" $(ARGS)
 
-test-essential: page-testing ## the slow tests that CI always runs: upgrades, backups, joining, released networks
+test-essential: page-testing predecessor ## the slow tests that CI always runs: upgrades, backups, joining, released networks
 	@$(PYTEST) --hypothesis-profile=long -m "$(SLOW_TESTS) and essential" $(ARGS)
 
 test-realtime: page-testing ## the slow tests that have to keep up with the clock, such as video calls, one at a time
 	@.venv/bin/python -m pytest -m realtime $(ARGS)
 
-test-others: page-testing ## all other slow tests, also those marked full, shuffled by the commit (--until UNIX_TIME)
+test-others: page-testing predecessor ## all other slow tests, also those marked full, shuffled by the commit (--until UNIX_TIME)
 	@$(PYTEST) --hypothesis-profile=long -m "$(SLOW_TESTS) and not essential" --shuffle=$(COMMIT) $(ARGS)
 
 rehearsal: setup ## found and run a network by the operators' manual, on hosts in network namespaces (--short)
@@ -74,6 +74,10 @@ rehearsal: setup ## found and run a network by the operators' manual, on hosts i
 
 soak: setup ## an hour of load and kills on a small disk: a plot, and checks that nothing grows or is lost (--short)
 	@.venv/bin/python -m tests.soak $(ARGS)
+
+# Tests of stored networks would otherwise build it within their time.
+predecessor: tools
+	@scripts/predecessor
 
 page-testing: setup
 	@.venv/bin/python scripts/page testing || echo "the tests of the page will try that again"

@@ -44,7 +44,7 @@ class Committee:
     A place may be vacant: then its power is 0, and nobody signs for it. `set` is what the
     committee was made from where the set can change.
 
-    Which blocks are valid depends on the mark in the set's seed (`validator_set.seed_under`). An
+    Which blocks are valid depends on the mark in the set's seed (`validator_set.marked_seed`). An
     old set keeps its mark for as long as it stays. Without a set, `mark` is that of the genesis.
 
     `verify` is the signature scheme and `schedule` the order of leaders; only simulations choose

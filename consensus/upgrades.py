@@ -8,8 +8,8 @@
 Every member announces once an epoch which versions its program knows. With the beginning of the
 next epoch those are counted, by their powers then. Once members with four fifths of the power know
 the same rules for the next version, it is certain: nothing takes it back. It starts `notice` epochs
-later, which are at least a day. A fix (`primitives.fix_mark`) has no notice: it starts with the
-epoch that makes it certain.
+later, which are at least a day. A fix (`primitives.fix_mark`) has only one epoch of notice,
+in which the release before it learns where to stop.
 
 Versions start one by one, at most one an epoch. So the state of a network only ever goes from the
 form of one version to that of the next, and each such step is the same everywhere. Several can be
@@ -166,7 +166,7 @@ class Upgrades:
             if not rules or not is_enough(power, total):
                 break
             latest = self._starts[-1].epoch if self._starts else 0
-            notice = 0 if is_fix(rules) else self.notice
+            notice = 1 if is_fix(rules) else self.notice
             self._starts.append(Start(rules, max(epoch + notice, latest + 1)))
         over, self.epoch = self.epoch, epoch
         is_new = self.version > self.version_in(over)

@@ -9,12 +9,10 @@ import trio
 from outcry.devnet import membership
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.creation import STAKE
-from outcry.devnet.faults import MembershipFailed
 from outcry.devnet.layout import NodeState
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.staking.types.actions import Join
 from outcry.features.staking.types.ballots import CHOICES_ITEMS_MAX, SetBallot
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 
 
 def attester_names(count: int) -> list[str]:
@@ -45,12 +43,6 @@ async def _register(cluster: Cluster, node: NodeState, progress: membership.Prog
         if (await trader.validators()).find(node.name) is not None:
             return
         await membership.provide_stake(cluster, trader, STAKE, progress)
-        protocol = (await trader.status()).protocol
-        if protocol is None or protocol.version < BALLOTS_VERSION:
-            raise MembershipFailed(
-                f"attesters need version {BALLOTS_VERSION} of the protocol; run the network "
-                "without --attesters until it has upgraded"
-            )
         progress(f"registering {node.name} as an attester")
         keys, network = membership.node_keys(cluster, node.name), trader.genesis.network_id()
         join = Join(keys.prove(network, trader.address, node.name, node.p2p), STAKE)

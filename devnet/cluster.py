@@ -14,9 +14,10 @@ import signal
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from types import TracebackType
-from typing import TYPE_CHECKING, Self
+from typing import TYPE_CHECKING, Any, Self
 
 import httpx
 import psutil
@@ -117,9 +118,18 @@ class Cluster:
         self.state.chain_ports = [*map(processes.reserve_again, former)]
 
     def start_nodes(self) -> None:
-        """Start all nodes; returns when all answer. Errors: `ProcessDied`, `NotReadyInTime`."""
+        """Start all nodes; returns when all answer, and run this release's protocol version.
+
+        Errors: `ProcessDied`, `NotReadyInTime`, `PredecessorMissing`.
+        """
+        from outcry.devnet import upgrading  # imports all rules of the exchange
+
+        is_upgrading = upgrading.prepare_upgrade(self.layout, self.state.nodes, self._progress)
         for node in self.state.nodes:
             self.start_node(node.name, wait=False)
+        for node in self.state.nodes if is_upgrading else ():
+            version, is_alive = partial(self.version, node.name), partial(self._is_alive, node)
+            upgrading.wait_upgraded(self.layout, node, version, is_alive, self._progress)
         self.wait_all()
 
     def rewire(self, wiring: Wiring) -> None:
@@ -220,7 +230,7 @@ class Cluster:
 
     def is_running(self) -> bool:
         """Whether any process of the cluster runs."""
-        nodes = any(self._node_process(node) is not None for node in self.state.nodes)
+        nodes = any(map(self._is_alive, self.state.nodes))
         evm = processes.find(self.state.evm_pid, self._evm_marker())
         return nodes or evm is not None or any(map(self.service_process, self.state.services))
 
@@ -292,7 +302,7 @@ class Cluster:
             with suppress(ProcessDied):
                 processes.wait_until(
                     lambda: self.height(name) is not None,
-                    lambda: self._node_process(node) is not None,
+                    partial(self._is_alive, node),
                     name,
                     self.log(name),
                     NODE_READY_MS,
@@ -317,11 +327,13 @@ class Cluster:
 
     def height(self, name: str) -> int | None:
         """The height that a node says it has executed, None when it does not answer."""
-        try:
-            reply = _probe("GET", f"{self.node(name).api}/v1/status")
-            return int(reply.json()["height"]) if reply.status_code == httpx.codes.OK else None
-        except (httpx.HTTPError, ValueError, LookupError):
-            return None
+        status = _status(self.node(name).api)
+        return None if status is None else int(status["height"])
+
+    def version(self, name: str) -> int:
+        """The protocol version that a node says it runs, 0 when it does not answer."""
+        status = _status(self.node(name).api)
+        return 0 if status is None else int(status["protocol"]["version"])
 
     # One service
 
@@ -378,6 +390,9 @@ class Cluster:
     def _node_process(self, node: NodeState) -> psutil.Process | None:
         return processes.find(node.pid, str(self.layout.node(node.name) / NODE_MARKER))
 
+    def _is_alive(self, node: NodeState) -> bool:
+        return self._node_process(node) is not None
+
     def _evm_marker(self) -> str:
         return EVM_MARKER if self.state.evm_kind == "embedded" else "anvil"
 
@@ -420,7 +435,7 @@ class Cluster:
     def _wait_ready(self, node: NodeState) -> None:
         processes.wait_until(
             lambda: _answers_node(node.api),
-            lambda: self._node_process(node) is not None,
+            partial(self._is_alive, node),
             node.name,
             self.layout.node_log(node.name),
             NODE_READY_MS,
@@ -433,6 +448,14 @@ def _probe(method: str, url: str, body: object = None) -> httpx.Response:
     return httpx.request(
         method, url, json=body, timeout=PROBE_TIMEOUT_S, trust_env=False, verify=False
     )
+
+
+def _status(url: str) -> Any:
+    try:
+        reply = _probe("GET", f"{url}/v1/status")
+        return reply.json() if reply.status_code == httpx.codes.OK else None
+    except (httpx.HTTPError, ValueError):
+        return None
 
 
 def _answers_chain(url: str) -> bool:

@@ -42,7 +42,6 @@ from outcry.node.genesis.network_file import (
 )
 from outcry.primitives.amounts import to_tokens
 from outcry.primitives.notes.development import development_keys
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.primitives.text import document
@@ -287,22 +286,20 @@ def _amount(units: int, token: Token) -> str:
 
 
 def _for_development(network: NetworkPlan, plan: Plan) -> NetworkPlan:
-    """Add what no network file can say: milliseconds, the version, and the development keys."""
+    """Add what no network file can say: milliseconds and the development keys."""
     exchange = structs.replace(
         network.draft.exchange,
         rollup_interval_ms=plan.rollup_interval_ms,
         funding_ms=plan.funding_ms,
         pool=_pool(),
     )
-    draft = replace(network.draft, exchange=exchange, epoch_ms=plan.epoch_ms, version=plan.version)
+    draft = replace(network.draft, exchange=exchange, epoch_ms=plan.epoch_ms)
     return replace(network, draft=draft).with_vault(_vault_version(plan))
 
 
 def _vault_version(plan: Plan) -> int:
     if plan.validators > SIGNERS_MAX:  # only a benchmark's mirror, which sends no rollup blocks
         return NO_VAULT
-    if plan.version < BALLOTS_VERSION:  # earlier ones state no terms, which the third vault needs
-        return min(plan.vault_version, LAST_UNGUARDED_VAULT)
     return plan.vault_version
 
 

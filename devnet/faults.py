@@ -302,10 +302,9 @@ class TooManyTraders(DevnetFault, code="E934"):
 class NoPerpetuals(DevnetFault, code="E935"):
     """The network has no perpetual markets."""
 
-    def __init__(self, version: int) -> None:
+    def __init__(self) -> None:
         super().__init__(
-            f"this network runs version {version} of the protocol, and has no perpetual markets; "
-            "start a new one with: outcry devnet up --dir DIR"
+            "this network has no perpetual markets; start another with: outcry devnet up --dir DIR"
         )
 
 

@@ -14,9 +14,7 @@ from outcry.devnet.cluster import Cluster
 from outcry.devnet.faults import NoPerpetuals, PricesNotSimulated
 from outcry.features.perpetuals.types.responses import PerpetualView
 
-FIRST_BLOCK_S_MAX = 30.0  # a new network opens its markets with its first block
 ASKING_S_MAX = 5.0  # a node that takes longer to name its sources is passed over
-POLL_S = 0.25
 
 
 async def perpetuals_of(viewer: Viewer, names: Sequence[str] = ()) -> list[PerpetualView]:
@@ -24,14 +22,9 @@ async def perpetuals_of(viewer: Viewer, names: Sequence[str] = ()) -> list[Perpe
 
     Errors: `NoPerpetuals`, `UnknownSymbol`, and those of `client`.
     """
-    status = await viewer.status()
-    with trio.move_on_after(FIRST_BLOCK_S_MAX):
-        while not status.height:
-            await trio.sleep(POLL_S)
-            status = await viewer.status()
     markets = await viewer.perpetuals()
     if not markets:
-        raise NoPerpetuals(status.protocol_version)
+        raise NoPerpetuals
     named = [_named(markets, name) for name in names]
     return list({view.id: view for view in named or markets}.values())
 

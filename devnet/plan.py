@@ -4,7 +4,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from outcry.devnet.markets import STANDARD
-from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.genesis import MINUTE_MS, Market
 from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX
@@ -23,8 +22,8 @@ class Plan:
     stays unanswered for `deadline_s`. Unless it `pays_out`, traders claim withdrawals.
     Those reach the chain once in `rollup_interval_ms` of block time.
 
-    It begins with that `version` of the protocol. Perpetual markets pay funding once in
-    `funding_ms`, and their insurance begins with `insurance_usd` dollars.
+    Perpetual markets pay funding once in `funding_ms`, and their insurance begins with
+    `insurance_usd` dollars.
 
     If it `has_outside_pools`, its chain gets them at any start at which they are missing. If it
     `has_chains`, their ports are chosen before the nodes start, whose page lists them.
@@ -32,8 +31,8 @@ class Plan:
     It has `seats` for so many voters, and at least one for each of its `validators`.
 
     A rollup block is final after `window_s`, from which the guard's times follow. The vault has
-    this `vault_version`, or the second if the protocol is too old for it. With a `day_s`,
-    allowances and changes of the validator set follow the rules of a real network.
+    this `vault_version`. With a `day_s`, allowances and changes of the validator set follow the
+    rules of a real network.
     """
 
     validators: int = 5
@@ -46,7 +45,6 @@ class Plan:
     deadline_s: int = DAY_S
     pays_out: bool = True
     rollup_interval_ms: int = ROLLUP_INTERVAL_MS
-    version: int = NEWEST
     funding_ms: int = MINUTE_MS
     insurance_usd: int = INSURANCE_USD
     has_outside_pools: bool = False

@@ -51,6 +51,7 @@ _EXITS: Final = {
     "E610": Exit.WRONG_USE,  # the journal of another validator
     "E625": Exit.WRONG_USE,  # the index of another network
     "E438": Exit.OUTDATED,  # the network lives by rules that this release does not know
+    "E516": Exit.WRONG_USE,  # the release that runs earlier versions is not installed
     "E620": Exit.OUTDATED,  # a newer release wrote these files
     "E290": Exit.IN_DOUBT,  # balances do not add up
     "E350": Exit.IN_DOUBT,  # two thirds have computed another state

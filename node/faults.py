@@ -38,11 +38,17 @@ LocalFault
   OtherHistory        E433  the chain holds a rollup block of another history
   StorageMismatch     E434  the stored blocks and the stored state do not fit each other
   VersionUnknown      E438  the network runs a version of the protocol that is unknown here
+  EarlierRules        E515  the next block is of a version that only the predecessor runs
+  PredecessorMissing  E516  the release that runs earlier versions is not installed
+  HandoverUnusable    E517  the state that one release hands to the next cannot be used
   NextKeysUnusable    E435  the next keys cannot be used
   RotationUnfinished  E436  a change of keys cannot be finished
 """
 
+from pathlib import Path
+
 from outcry.primitives.faults import LocalFault, RemoteFault
+from outcry.primitives.protocol_versions import PREDECESSOR, PROTOCOL_VERSION
 
 OTHER_RULES_ADVICE = (
     "run the release or commit that the network uses, or if it is a devnet, create it again"
@@ -377,6 +383,38 @@ class VersionUnknown(LocalFault, code="E438"):
             super().__init__(
                 f"{runs}, and this release has other rules for it; {OTHER_RULES_ADVICE}"
             )
+
+
+class EarlierRules(LocalFault, code="E515"):
+    """These blocks are of an earlier protocol version, whose rules this release does not have."""
+
+    def __init__(self) -> None:
+        super().__init__(
+            f"this release executes only blocks of version {PROTOCOL_VERSION} of the protocol, and "
+            f"this network began with an earlier one; use release {PREDECESSOR} for those blocks"
+        )
+
+
+class PredecessorMissing(LocalFault, code="E516"):
+    """The node needs the release before this one, which is not installed."""
+
+    def __init__(self, folder: Path) -> None:
+        super().__init__(
+            f"release {PREDECESSOR} has to run this node until its network begins version "
+            f"{PROTOCOL_VERSION} of the protocol, and is not installed; in a clone with the whole "
+            f"git history, run: scripts/predecessor {folder}. A new node of a network that has "
+            "upgraded does not need that, but a peer with a snapshot: check [p2p] bootstrap"
+        )
+
+
+class HandoverUnusable(LocalFault, code="E517"):
+    """The state that one release hands to the next could not be written or read."""
+
+    def __init__(self) -> None:
+        super().__init__(
+            "the state before the upgrade epoch could not be handed over; see the log for the "
+            "reason, such as a full disk, remove that, and start the node again"
+        )
 
 
 class AgreementLost(LocalFault, code="E882"):

@@ -8,7 +8,7 @@ so it is known here only by `node.agreement.interface`.
 """
 
 import math
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Any, cast
@@ -69,7 +69,6 @@ from outcry.node.validators.reports import ReportSender
 from outcry.node.validators.rotation import Rotation
 from outcry.primitives import codec
 from outcry.primitives.faults import RemoteFault
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.storage import Index, SnapshotFolder
 from outcry.storage.faults import HISTORY_FAILURES
 
@@ -201,21 +200,24 @@ class Node:
 
     # Running
 
-    async def run(self, task_status: Any = trio.TASK_STATUS_IGNORED) -> None:
+    async def run(
+        self, *beside: Callable[[], Awaitable[None]], task_status: Any = trio.TASK_STATUS_IGNORED
+    ) -> None:
         """Recover, then work until cancelled. `started` comes once the recovery is done.
 
         The agreement comes back first and votes while storage is executed again. A node that is
-        cancelled saves its state, so that its next start executes no block again.
+        cancelled saves its state, so that its next start executes no block again. The tasks
+        `beside` begin after the recovery, and end the node if they fail.
         """
         try:
-            await self._run(task_status)
+            await self._run(beside, task_status)
         finally:
             if self._recovered and trio.current_effective_deadline() == -math.inf:
                 with trio.CancelScope(shield=True):
                     if (state := await self.ledger.final_state()) is not None:
                         await self.local_snapshots.take_at_stop(state)
 
-    async def _run(self, task_status: Any) -> None:
+    async def _run(self, beside: Sequence[Callable[[], Awaitable[None]]], task_status: Any) -> None:
         await self.agreement.recover([codec.encode(start) for start in self.snapshots.starts])
         async with trio.open_nursery() as nursery:
             self._start_agreement(nursery)
@@ -230,11 +232,13 @@ class Node:
             if self.ledger.next_set is not None:
                 self.post(consensus.SetComputed(self.ledger.next_set))
             await self._start_execution(nursery)
+            for task in beside:
+                nursery.start_soon(task)
             task_status.started()
 
     def _before_block(self, commit: consensus.Finalized, state: Callable[[], State]) -> None:
-        self._registrations.before_block(commit.block.epoch, self.ledger.upgrades.version)
-        if self.rotation is not None and self.ledger.upgrades.version >= BALLOTS_VERSION:
+        self._registrations.before_block(commit.block.epoch)
+        if self.rotation is not None:
             self._follow_registry(self.rotation)
         self._take_snapshots(commit, state)
 

@@ -37,7 +37,9 @@ from outcry.node.sync.snapshots.service import SIGNED_INTERVAL_MS
 from outcry.node.sync.snapshots.starting import newest_state, remove_local_state, repair_position
 from outcry.node.tables import feature_tables
 from outcry.node.telemetry import migrations
-from outcry.node.upgrade.versions import unknown_from
+from outcry.node.upgrade.predecessor import check_handed_over
+from outcry.node.upgrade.successor import Successor
+from outcry.node.upgrade.versions import certain_starts
 from outcry.node.validators.rotation import Rotation, RotationFiles
 from outcry.storage import Index, SnapshotFolder
 
@@ -64,13 +66,15 @@ async def open_node(
     clock: Clock | None = None,
     process: AgreementProcess | None = None,
     damaged_height: int | None = None,
+    successor: Successor | None = None,
 ) -> AsyncIterator[Node]:
     """Open storage and network for a node; closing waits for the last write.
 
     The agreement runs in `process`, or without one in this process. The node tells `rotation` of
-    every epoch that begins. It first mends its segments at `damaged_height`.
-    Errors: `GenesisInvalid`, `KernelMissing`, `KeysMismatch`, `DenyListInvalid`, and those of
-        storage and p2p.
+    every epoch that begins. It first mends its segments at `damaged_height`. It also announces the
+    version of a `successor`.
+    Errors: `GenesisInvalid`, `KernelMissing`, `KeysMismatch`, `DenyListInvalid`, `EarlierRules`,
+        and those of storage and p2p.
     """
     genesis = load_genesis(config.path(config.node.genesis))
     for kind in service_types():
@@ -78,6 +82,7 @@ async def open_node(
     data = config.path(config.node.data)
     data.mkdir(parents=True, exist_ok=True)
     await trio.to_thread.run_sync(finish_resync, config, genesis.network_id())
+    await trio.to_thread.run_sync(check_handed_over, config, genesis)
     clock = clock or Clock()
     deny_list = await trio.to_thread.run_sync(DenyList, config.path(config.storage.deny_list))
     with migrations.shown() as progress:
@@ -107,9 +112,9 @@ async def open_node(
             state = await _first_state(config, transport, genesis, folder, index)
             node = Node(config, genesis, keys, index, transport, state, folder, deny_list, clock)
             node.rotation = rotation
-            unknown = unknown_from(index, state.upgrades, node.ledger.known)
-            if unknown is not None:
-                node.agreement.silent_from(unknown)
+            if successor is not None:
+                node.ledger.known += (bytes.fromhex(successor.rules),)
+            node.ledger.expect(certain_starts(index, state.upgrades))
             yield node
 
 
@@ -131,7 +136,7 @@ async def _first_state(
 ) -> State:
     """What a node goes on from: what it has, what others have, or the genesis.
 
-    Errors: `StorageMismatch`.
+    Errors: `StorageMismatch`, `EarlierRules`.
     """
     is_new = await trio.to_thread.run_sync(index.newest) is None
     age_ms = time.time_ns() // 1_000_000 - genesis.time_ms

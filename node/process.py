@@ -11,6 +11,9 @@ It also opens the node again if a step of the machine's clock requires it (`Cloc
 to go on from a snapshot if peers have pruned what it lacks (`node.sync.snapshots.resync`).
 If it cannot do without a damaged part of a segment, it mends that first (`node.sync.repair`).
 The vault's watchdog runs through all of this (`node.alarms.service`).
+
+If the node's data is of an earlier protocol version, the process becomes the release before this
+one, which in turn starts this release at the upgrade epoch (`node.upgrade`).
 """
 
 import gc
@@ -18,7 +21,9 @@ import os
 import signal
 import sys
 import threading
+from collections.abc import Sequence
 from pathlib import Path
+from typing import Any
 
 import structlog
 import trio
@@ -30,7 +35,7 @@ from outcry.node.config import Config, load_config, split_listen
 from outcry.node.descriptors import raise_open_files
 from outcry.node.directory import DIRECTORY_NAME, Directory, load_directory
 from outcry.node.exits import Exit, faults_in
-from outcry.node.faults import BlockFailed, ClockStepped
+from outcry.node.faults import BlockFailed, ClockStepped, EarlierRules
 from outcry.node.genesis.document import load_genesis
 from outcry.node.ipc.parent import AgreementProcess
 from outcry.node.keys import NodeKeys, load_keys
@@ -41,6 +46,9 @@ from outcry.node.signing.opening import paid_by, signed_by
 from outcry.node.sync.snapshots.resync import Resync
 from outcry.node.telemetry.logs import configure_logs
 from outcry.node.telemetry.memory import give_memory_back
+from outcry.node.upgrade.handover import hand_over, run_to_upgrade_epoch
+from outcry.node.upgrade.predecessor import check_handed_over, run_predecessor
+from outcry.node.upgrade.successor import Successor
 from outcry.node.validators.rotation import Rotation, finish_rotation, rotate
 from outcry.primitives.keystore import WrongPassphrase
 from outcry.primitives.runtime.collector import collect_rarely
@@ -55,12 +63,13 @@ SETTLE_POLL_MS = 50  # no longer; then the old key's last checkpoints are left t
 RECURSION_FRAMES_MAX = 1_000  # libraries raise it at import beyond what a stack holds
 
 
-def run_node(path: Path) -> None:
+def run_node(path: Path, arguments: Sequence[str] = ()) -> None:
     """Run the node that the configuration at `path` describes, until it is stopped.
 
+    `arguments` are those with which Python has been told to do this, if not `-m outcry.node`.
     Errors: `ConfigInvalid`, `DirectoryInvalid`, `SecretUnreadable`, `GenesisInvalid`,
-    `KeysMismatch`, `SignerUnusable`, `RotationUnfinished`, and those of keystore, storage and p2p,
-    as they are.
+    `KeysMismatch`, `SignerUnusable`, `RotationUnfinished`, `PredecessorMissing`,
+    `HandoverUnusable`, and those of keystore, storage and p2p, as they are.
     """
     sys.setrecursionlimit(RECURSION_FRAMES_MAX)
     collect_rarely()
@@ -68,6 +77,17 @@ def run_node(path: Path) -> None:
     config = load_config(path)
     directory = load_directory(config.path(DIRECTORY_NAME))
     configure_logs(config.log)
+    try:
+        check_handed_over(config, load_genesis(config.path(config.node.genesis)))
+        successor = _run(config, directory)
+    except* EarlierRules:
+        run_predecessor(arguments or ("-m", "outcry.node", str(path)))
+    if successor is not None:
+        successor.take_over()
+
+
+def _run(config: Config, directory: Directory) -> Successor | None:
+    """Open the keys and run the node; return the release to which it has handed over, if any."""
     finish_rotation(rotation_files(config))
     given = given_passphrase(PASSPHRASE_VARIABLE, _warn_exposed)
     keystore, secret = config.path(config.node.keystore), given or ""
@@ -82,10 +102,9 @@ def run_node(path: Path) -> None:
         ) from None
     if config.node.role == "validator" and config.node.processes > 1:
         with AgreementProcess(config) as child:
-            trio.run(_Process(config, directory, paid_by(config, opened), secret, child).run)
-    else:
-        with signed_by(config, opened) as keys:
-            trio.run(_Process(config, directory, keys, secret, None).run)
+            return trio.run(_Process(config, directory, paid_by(config, opened), secret, child).run)
+    with signed_by(config, opened) as keys:
+        return trio.run(_Process(config, directory, keys, secret, None).run)
 
 
 def _warn_exposed(what: str) -> None:
@@ -114,15 +133,25 @@ class _Process:
         self._failed_height = 0
         self._has_rebuilt = False
         self._damaged_height: int | None = None
+        self._successor = Successor.of_this_process()
+        self._until_handover = trio.CancelScope()
         genesis = load_genesis(config.path(config.node.genesis))
         self._watchdog = WatchdogService(config, genesis, keys)
 
-    async def run(self) -> None:
-        """Until a signal comes. Errors: those of `run_node`, in groups."""
+    async def run(self) -> Successor | None:
+        """Run until a signal comes, or until the state is handed over; then return to whom.
+
+        Errors: those of `run_node`, in groups.
+        """
         async with trio.open_nursery() as nursery:
             nursery.start_soon(_stop_on_signal, nursery.cancel_scope)
             nursery.start_soon(give_memory_back)
-            await self._watchdog.run_beside(self._run_nodes)
+            with self._until_handover:
+                await self._watchdog.run_beside(self._run_nodes)
+            await trio.lowlevel.checkpoint()  # a signal that has come meanwhile ends the process
+            nursery.cancel_scope.cancel()
+            return self._successor
+        return None
 
     async def _run_nodes(self) -> None:
         host, port = split_listen(self._config.api.listen)
@@ -182,6 +211,7 @@ class _Process:
                 rotation,
                 process=self._child,
                 damaged_height=self._damaged_height,
+                successor=self._successor,
             ) as node,
             trio.open_nursery() as inner,
         ):
@@ -191,7 +221,10 @@ class _Process:
             recovered = trio.Event()
             if rotation is not None:
                 inner.start_soon(self._wait_for_keys, node, rotation, recovered, inner.cancel_scope)
-            await inner.start(node.run)
+            if self._successor is None:
+                await inner.start(node.run)
+            else:
+                await inner.start(self._run_for_successor, node)
             recovered.set()
             self._watchdog.may_begin.set()
             inner.start_soon(self._wait_for_snapshot, node, inner.cancel_scope)
@@ -200,6 +233,15 @@ class _Process:
             gc.collect()
             gc.freeze()
             log.info("ready", api=url, role=node.role, name=node.name)
+
+    async def _run_for_successor(self, node: Node, task_status: Any) -> None:
+        """Run the node up to the upgrade epoch; then close it, and save its state meanwhile."""
+        await run_to_upgrade_epoch(node, task_status)
+        self._until_handover.cancel()
+        with trio.CancelScope(shield=True):
+            await hand_over(node)
+        self._last_resort = _stop_by_force()
+        await trio.sleep_forever()
 
     async def _wait_for_keys(
         self, node: Node, rotation: Rotation, recovered: trio.Event, scope: trio.CancelScope

@@ -12,9 +12,9 @@ from typing import Any, get_args, get_type_hints
 from msgspec import Struct
 
 from outcry.exchange import core_state
-from outcry.exchange.admission import SINCE
-from outcry.exchange.protocol import VERSIONS
+from outcry.exchange.protocol import FEATURE_OF, FEATURES
 from outcry.node.execution.state import PACE, PARTICIPATION, UPGRADES
+from outcry.node.upgrade.conversion import HANDOVER
 from outcry.primitives.sections import Form
 
 PAGE = Path(__file__).resolve().parent.parent / "docs" / "internals" / "formats.md"
@@ -30,24 +30,21 @@ def described(kind: type[Struct]) -> str:
 
 def actions() -> Iterator[str]:
     """What an envelope can ask for, by number; then what is in these."""
-    for kind in sorted(SINCE, key=lambda kind: int(kind.__struct_config__.tag or 0)):
-        since = f"   # from version {SINCE[kind]} of the protocol on" if SINCE[kind] > 1 else ""
-        yield described(kind) + since
-    yield from _others(SINCE, set(SINCE))
+    for kind in sorted(FEATURE_OF, key=lambda kind: int(kind.__struct_config__.tag or 0)):
+        yield described(kind)
+    yield from _others(FEATURE_OF, set(FEATURE_OF))
 
 
 def state(page: str) -> str:
     """The parts of a state in their order, each with its version and its record; then what is in
     these, but for what the page lists."""
     forms: list[Form[Any]] = [core_state.TIME, core_state.ACCOUNTS, core_state.BOOKS]
-    forms += [
-        feature.form for rules in VERSIONS for feature in rules.features if feature.form is not None
-    ]
-    forms += [UPGRADES, PARTICIPATION, PACE]
+    forms += [feature.form for feature in FEATURES if feature.form is not None]
+    forms += [UPGRADES, PARTICIPATION, PACE, HANDOVER]
     lines = [f"{form.name} {form.version}: {form.record.__name__}" for form in forms]
     records = re.findall(r"^```records\n(.*?)^```", page, re.DOTALL | re.MULTILINE)
     listed = set("".join(records).splitlines())
-    inside = _others([form.record for form in forms], set(SINCE))
+    inside = _others([form.record for form in forms], set(FEATURE_OF))
     lines += [line for line in inside if line not in listed]
     return "".join(f"{line}\n" for line in lines)
 

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from outcry.devnet.aged.size import AgedSize
 from outcry.devnet.funding import Account, load_accounts
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.primitives.validator_set import BALLOTS_MARK, LEGACY_VALIDATORS_MAX, seed_under
+from outcry.primitives.validator_set import BALLOTS_MARK, LEGACY_VALIDATORS_MAX, genesis_seed
 
 BASELINE = "1b100bd"  # release 0.3.0
 ETCD = "etcd"
@@ -69,7 +69,7 @@ class Scenario:
     def runs_on(self, version: int) -> bool:
         """Whether another release, with this version of the protocol, can be measured as well."""
         is_small = self.validators <= LEGACY_VALIDATORS_MAX and not self.attesters
-        has_room = is_small or seed_under(version).startswith(BALLOTS_MARK)
+        has_room = is_small or genesis_seed(version).startswith(BALLOTS_MARK)
         return has_room and not self.by_sdk
 
     def senders(self, genesis: NetworkGenesis) -> list[Account]:

@@ -18,7 +18,7 @@ from benchmarks.work.large_states import GENESIS_CHANGES, STATES, resting_orders
 from benchmarks.work.survey import survey, time_history, time_populated_history
 from benchmarks.work.timing import Sample
 from benchmarks.work.world import LargeWorld
-from outcry.exchange.admission import SINCE
+from outcry.exchange.protocol import FEATURE_OF
 
 PASSES = 3  # over the same envelopes, because the speed of a shared processor changes
 SPREAD_MAX = 5
@@ -58,7 +58,7 @@ def gaps(found: Sequence[Found]) -> list[str]:
             sample.kind for state, sample in found if state != SURVEY and not sample.is_refused
         },
     }
-    kinds = {kind.__name__ for kind in SINCE}
+    kinds = {kind.__name__ for kind in FEATURE_OF}
     return [
         f"Not covered {how}: {', '.join(sorted(kinds - seen)) or 'none'}"
         for how, seen in covered.items()

@@ -191,7 +191,6 @@ class Witness:
         if block.round == parent_round + 1:
             self._settled = self._standing
         self._standing, self._round = standing, block.round
-        is_legacy = not committee.is_by_ballots
         return Facts(
             height=block.height,
             round=block.round,
@@ -213,7 +212,7 @@ class Witness:
             prices=tuple(
                 (link.author, prices)
                 for link in block.links
-                if link.answer and (prices := decode_prices(link.answer, is_legacy=is_legacy))
+                if link.answer and (prices := decode_prices(link.answer))
             ),
         )
 

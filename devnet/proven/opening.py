@@ -19,7 +19,6 @@ from outcry.devnet.layout import Layout
 from outcry.devnet.membership import operator_wallet
 from outcry.devnet.proven.market import MARKET, TOKENS
 from outcry.devnet.states import DevnetStates
-from outcry.devnet.traders import POLL_S
 from outcry.features.proven.types.actions import OperateState
 from outcry.features.proven.types.errors import NoProvenState
 from outcry.features.proven.types.terms import ProvenLocation, ProvenTerms, provers_address
@@ -33,8 +32,6 @@ from outcry.features.states.types.keys import development_state_keys
 from outcry.node.genesis.document import deployment_of, load_genesis
 from outcry.primitives.runtime.durable import replace_file
 
-VERSION = 7  # of the protocol, which brings proven markets
-VERSION_EPOCHS_MAX = 30  # an upgrade that takes longer: E954
 BOND = 1_000 * 10**18  # of the stake token's smallest unit, as is the next
 REGISTRY_FEE = 100 * 10**18
 INBOX_FEE_WEI = 10**14
@@ -58,13 +55,12 @@ async def open_proven(
     plan: ProvenPlan = QUICK,
     progress: Progress = lambda _: None,
 ) -> ProvenTerms:
-    """Do `deploy_proven`, wait for any upgrade, and let the operators vote through these nodes.
+    """Do `deploy_proven`, and let the operators vote through these nodes.
 
     Errors: `ProvenUnavailable`, `ChainFault`, those of `client`.
     """
     terms = await trio.to_thread.run_sync(deploy_proven, layout, plan)
     async with Viewer.connect(nodes) as viewer:
-        await _wait_for_version(viewer, progress)
         if await _is_open(viewer):
             return terms
         members = {
@@ -80,21 +76,6 @@ async def open_proven(
             if await _is_open(operator):
                 return terms
     raise ProvenUnavailable("the validators in this directory have too little power to resolve it")
-
-
-async def _wait_for_version(viewer: Viewer, progress: Progress) -> None:
-    epochs_s, told = VERSION_EPOCHS_MAX * viewer.genesis.epoch_ms / 1_000, 0
-    with trio.move_on_after(epochs_s):
-        while True:
-            status = await viewer.status()
-            version = status.protocol.version if status.height and status.protocol else 0
-            if version >= VERSION:
-                return
-            if version > told:
-                told = version
-                progress(f"waiting for the upgrade from protocol version {told} to {VERSION}")
-            await trio.sleep(POLL_S)
-    raise ProvenUnavailable(f"the network has not reached version {VERSION} in {epochs_s:g} s")
 
 
 async def _is_open(viewer: Viewer) -> bool:

@@ -63,7 +63,6 @@ from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.evm.guard import SAME_TREE, decode_terms
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.prices import decode_prices, is_price_report
-from outcry.primitives.protocol_versions import BALLOTS_VERSION, RESPONSIVE_VERSION
 from outcry.storage import BlockRow, ChainRecord, Index
 
 log = structlog.get_logger(__name__)
@@ -133,16 +132,13 @@ class Execution:
         domain: Domain,
         *,
         on_result: Callable[[BlockResult], None] = _unheard,
-        known: Sequence[bytes] = KNOWN,
         containing: Containing = nullcontext,
     ) -> None:
-        """`on_result` hears of every block at once, replayed ones included. `known` are the rules
-        of versions 2, 3 and so on that this program knows. `containing` decides whether a block is
-        recorded without the rows of a recorder that fails."""
+        """`on_result` hears of every block at once, replayed ones included. `containing` decides
+        whether a block is recorded without the rows of a recorder that fails."""
         self._containing = containing
         self.exchange = state.exchange
         self.upgrades = state.upgrades
-        self.known = tuple(known)
         self.participation = participation = state.participation
         self.height = state.exchange.height
         self.time_ms = state.exchange.time_ms
@@ -160,6 +156,7 @@ class Execution:
         self.groups = Groups(() if participation is None else participation.sets)
         """The validators who can open sealed envelopes, as far as execution has come."""
         self._begun: tuple[int, EpochInput | None] = 0, None
+        self._is_upgrade = False  # whether the block that was begun is the first of its version
 
     @property
     def state(self) -> State:
@@ -175,7 +172,7 @@ class Execution:
         """Execute everything that storage holds again; the number of blocks.
 
         `on_block` hears of each of them.
-        Errors: `StorageMismatch` when the result is not what was recorded.
+        Errors: `StorageMismatch` when the result is not what was recorded; those of `begin`.
         """
         if self.participation is not None and self.participation.election is not None:
             self.participation.election = with_stored_reasons(self.participation.election, index)
@@ -356,6 +353,7 @@ class Execution:
         """
         if self._begun[0] == block.height:
             return self._begun[1]
+        check_known(self.upgrades, KNOWN, block.epoch)
         epoch = committee = None
         if self.participation is not None:
             excused = self.upgrades.unaware if block.epoch > self.upgrades.epoch else ()
@@ -364,8 +362,8 @@ class Execution:
             committee = self.participation.committee
             self.groups.install(self.participation.in_force)
         self._begun = block.height, epoch
-        self.upgrades.see(block, committee)
-        check_known(self.upgrades, self.known)
+        version = self.upgrades.version
+        self._is_upgrade = self.upgrades.see(block, committee) != version
         return epoch
 
     @property
@@ -376,22 +374,28 @@ class Execution:
     def _input(self, block: Block, verdicts: Verdicts, proofs: Mapping[bytes, bool]) -> BlockInput:
         """What the exchange gets of the next block."""
         epoch = self.begin(block)
-        if epoch and self.participation and self.upgrades.version >= BALLOTS_VERSION:
+        if epoch and self.participation:
             epoch = self.participation.with_scores(epoch)
         observations, prices, reports = [], [], []
-        is_legacy = self.upgrades.version < BALLOTS_VERSION
         for link in block.links:
             observation = self._observation(link.observation)
             if observation is not None:
                 observations.append((link.author, observation))
-            if link.answer and (reported := decode_prices(link.answer, is_legacy=is_legacy)):
+            if link.answer and (reported := decode_prices(link.answer)):
                 prices.append(Reported(link.author, link.time_ms, reported))
             elif link.answer and (report := decode_report(link.answer)):
                 reports.append((link.author, report))
-        fields = tuple(observations), epoch, self.upgrades.version, tuple(prices), proofs
-        clocks = tuple((link.author, link.time_ms) for link in block.links)
         return BlockInput(
-            block.height, block.time_ms, verdicts, *fields, reports=tuple(reports), clocks=clocks
+            block.height,
+            block.time_ms,
+            verdicts,
+            tuple(observations),
+            epoch,
+            tuple(prices),
+            proofs,
+            reports=tuple(reports),
+            clocks=tuple((link.author, link.time_ms) for link in block.links),
+            is_upgrade=self._is_upgrade,
         )
 
     def _rehearsed(self, given: BlockInput) -> BlockInput:
@@ -417,12 +421,11 @@ class Execution:
             self.participation.count_in_days(self.exchange.validator_day_ms, block.time_ms)
             if given.epoch is not None:
                 self.participation.follow_parameters(self.exchange)
-                self.participation.after(self.exchange.roster(), given.version)
+                self.participation.after(self.exchange.roster())
                 if epoch_ms := self.exchange.changed_epoch_ms:
                     self.upgrades.notice = notice_epochs(epoch_ms, self.exchange.genesis.chain_id)
-        if given.version >= RESPONSIVE_VERSION:
-            envelopes = len(given.transactions) + len(result.carried)
-            self._schedule.see(block.height, block.time_ms, envelopes)
+        envelopes = len(given.transactions) + len(result.carried)
+        self._schedule.see(block.height, block.time_ms, envelopes)
         self.height, self.time_ms = block.height, block.time_ms
         self.due_ms = self._next_due_ms()
         self.transactions += len(given.transactions)
@@ -430,7 +433,7 @@ class Execution:
         self._on_result(result)
         return result
 
-    def _next_due_ms(self) -> int | None:
+    def _next_due_ms(self) -> int:
         """The block time at which the exchange, the beacon or a challenge needs a block."""
         try:
             due_ms = self.exchange.due_ms()
@@ -438,7 +441,7 @@ class Execution:
             self._due_failures.exception(None, height=self.height)
             return NOW
         participation = self.participation
-        if due_ms is None or participation is None:
+        if participation is None:
             return due_ms
         return min(due_ms, participation.seeds.due_ms(), participation.challenges.due_ms())
 

@@ -17,7 +17,8 @@ import structlog
 import trio
 
 from outcry.consensus import Announced, Finalized, SetComputed
-from outcry.consensus.upgrades import Upgrades
+from outcry.consensus.announcement import Start
+from outcry.consensus.upgrades import Upgrades, first_unknown
 from outcry.exchange import Admitted, Event, Exchange, Refused
 from outcry.node.agreement.interface import EventSink
 from outcry.node.execution.contents import Verdicts
@@ -30,9 +31,14 @@ from outcry.node.execution.write_queue import WriteQueue
 from outcry.node.orders.mempool.batches import BatchSource, ReadyBatch
 from outcry.node.orders.unsealing.groups import Groups
 from outcry.node.supervision import Supervisor
-from outcry.node.upgrade.versions import ProtocolStatistics, statistics_of, warn_of_unknown
+from outcry.node.upgrade.versions import (
+    KNOWN,
+    ProtocolStatistics,
+    check_known,
+    statistics_of,
+    warn_of_unknown,
+)
 from outcry.primitives.evm.eip712 import Domain
-from outcry.primitives.protocol_versions import OPERATOR_ADVICE, describe_faults
 from outcry.storage import ChainRecord, Index, RollupRow
 
 log = structlog.get_logger(__name__)
@@ -130,6 +136,8 @@ class Ledger:
         """Hears of the transactions of every new block once it is recorded."""
         self.silent_from: Callable[[int], None] = _unheard
         """Hears from which epoch on rules hold that this program does not know."""
+        self.known: tuple[bytes, ...] = KNOWN
+        """The rules that this node announces: those of this release, and of its successor."""
         self._announced = 0  # the epoch in which this node has said what it knows
 
     @property
@@ -151,11 +159,6 @@ class Ledger:
     def upgrades(self) -> Upgrades:
         """By which version of the protocol blocks are executed, and which one comes."""
         return self._execution.upgrades
-
-    @property
-    def known(self) -> tuple[bytes, ...]:
-        """The rules of versions 2, 3 and so on that this program knows."""
-        return self._execution.known
 
     @property
     def next_set(self) -> bytes | None:
@@ -245,6 +248,7 @@ class Ledger:
         await trio.lowlevel.checkpoint_if_cancelled()  # no task would finish a snapshot then
         commit, wires, verdicts, fetched, openings = ready
         block = commit.block
+        check_known(self.upgrades, KNOWN, block.epoch)  # while the state is whole
         self._fetched += fetched
         with self._containing("before_block"):
             self.before(commit, lambda: self._execution.state)
@@ -321,16 +325,17 @@ class Ledger:
                 self._announce(self.driver, block.epoch)
 
     def _announce(self, driver: EventSink, epoch: int) -> None:
-        """Say once an epoch what this program knows; warn of unsafe and unknown versions."""
+        """Say once an epoch which versions this node knows."""
         announcement = self.upgrades.announcement(self.known)
         if announcement:
             driver.post(Announced(epoch, announcement))
-        if faults := describe_faults(self.upgrades.version):
-            meaning = f"{faults}; {OPERATOR_ADVICE}"
-            log.warning("unsafe_protocol", version=self.upgrades.version, meaning=meaning)
-        unknown = warn_of_unknown(self.upgrades.starts, self.known)
-        if unknown is not None:
-            self.silent_from(unknown)
+        self.expect(self.upgrades.starts)
+
+    def expect(self, starts: Sequence[Start]) -> None:
+        """Have the node sign nothing under the first of these versions that it cannot execute."""
+        warn_of_unknown(starts, self.known)
+        if unknown := first_unknown(starts, KNOWN):
+            self.silent_from(unknown[1])
 
     def statistics(self) -> LedgerStatistics:
         execution = self._execution

@@ -14,23 +14,29 @@ from io import BytesIO
 from typing import BinaryIO
 
 from outcry.consensus import Committee
-from outcry.consensus.upgrades import FIRST_VERSION, UPGRADES, Upgrades, first_record, notice_epochs
+from outcry.consensus.upgrades import UPGRADES, Upgrades, first_record, notice_epochs
 from outcry.exchange import Exchange
-from outcry.exchange import first_release as stored_exchange
-from outcry.exchange.snapshots import NO_BUFFERS, Buffers, attachments_of, restored, sections_of
+from outcry.exchange.snapshots import (
+    DAMAGED,
+    NO_BUFFERS,
+    Buffers,
+    attachments_of,
+    restored,
+    sections_of,
+)
 from outcry.exchange.types.faults import SnapshotUnreadable
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.faults import SnapshotInvalid
 from outcry.node.genesis.document import agreement
-from outcry.node.upgrade.versions import KNOWN
-from outcry.node.validators.first_release import read_first_release
+from outcry.node.upgrade.conversion import HANDOVER, Handover, converted
+from outcry.node.upgrade.versions import KNOWN, check_first_block
 from outcry.node.validators.participation import Participation
 from outcry.node.validators.remembered import PACE, PARTICIPATION
-from outcry.primitives import first_release, sections
+from outcry.primitives import sections
 from outcry.primitives.attachments import attach, detach
 from outcry.primitives.runtime.buffers import NewBuffer
 from outcry.primitives.runtime.collector import quiet_collector
-from outcry.primitives.sections import Section, Unreadable
+from outcry.primitives.sections import Unreadable
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,17 +45,20 @@ class State:
 
     `participation` is there where the set of validators can change. `upgrades` says by which rules
     the next block is executed. `batch` is the CID of the newest batch, None before the first: nodes
-    may differ in it (`node.execution.batch`), so it is not written.
+    may differ in it (`node.execution.batch`), so it is not written. `successor_version` is set if
+    the next block is the first of that version, which a later release has to execute.
     """
 
     exchange: Exchange
     participation: Participation | None
     upgrades: Upgrades
     batch: bytes | None = None
+    successor_version: int | None = None
 
     @classmethod
     def first(cls, genesis: NetworkGenesis, new_buffer: NewBuffer = bytearray) -> "State":
-        """That of a network that begins."""
+        """That of a network that begins. Errors: `EarlierRules`."""
+        check_first_block(genesis)
         committee = agreement(genesis).committee
         return cls(
             Exchange(
@@ -59,7 +68,6 @@ class State:
                 genesis.vault,
                 new_buffer,
                 _contracts(genesis),
-                FIRST_VERSION,
             ),
             Participation.of(genesis, committee),
             first_upgrades(genesis, committee),
@@ -70,13 +78,10 @@ def _contracts(genesis: NetworkGenesis) -> list[bytes]:
     return [one.address for one in genesis.contracts]
 
 
-def first_upgrades(
-    genesis: NetworkGenesis, committee: Committee, *, is_whole: bool = True
-) -> Upgrades:
-    """Before any was announced; not `is_whole` if earlier blocks were not scanned for that."""
+def first_upgrades(genesis: NetworkGenesis, committee: Committee) -> Upgrades:
+    """Those of a network that begins: no later version was announced yet."""
     notice = notice_epochs(genesis.epoch_ms, genesis.exchange.chain_id)
-    rules = KNOWN[: genesis.version - FIRST_VERSION]
-    return Upgrades(first_record(committee, notice, rules, is_whole=is_whole))
+    return Upgrades(first_record(committee, notice, KNOWN))
 
 
 def write_state(state: State) -> bytes:
@@ -97,6 +102,8 @@ def state_records(state: State, in_place: Container[str] = ()) -> bytes:
             kept.append(PARTICIPATION.pack(state.participation.record()))
             if state.participation.pace is not None:
                 kept.append(PACE.pack(state.participation.pace.record()))
+        if state.successor_version is not None:
+            kept.append(HANDOVER.pack(Handover(state.successor_version)))
         return sections.write(kept)
 
 
@@ -106,8 +113,9 @@ def read_state(
     new_buffer: NewBuffer = bytearray,
     buffers: Buffers = NO_BUFFERS,
 ) -> State:
-    """The state that `data` was written of, by this release or an earlier one. `genesis` is that of
-    the network, and `buffers` are those that stayed in place.
+    """The state that `data` was written of, by this release or in its predecessor's handover.
+
+    `genesis` is that of the network, and `buffers` are those that stayed in place.
 
     Errors: `SnapshotInvalid` for anything else.
     """
@@ -117,7 +125,7 @@ def read_state(
             BytesIO(data) if isinstance(data, bytes | memoryview) else data, new_buffer
         )
         with quiet_collector():
-            kept = _read(records)
+            kept = converted(sections.read(records))
             exchange = restored(
                 kept, *origin, attachments, new_buffer, buffers, _contracts(genesis)
             )
@@ -129,32 +137,10 @@ def read_state(
                 raise Unreadable("it lacks the work of the validators")
             participation = Participation.restored(genesis, committee, record, PACE.unpack(kept))
             participation.follow_parameters(exchange)
-            committee = participation.committee
-        # What was announced before a state without that shows in what members say afterwards.
         if announced is None:
-            upgrades = first_upgrades(genesis, committee, is_whole=False)
-        else:
-            upgrades = Upgrades(announced)
+            raise Unreadable("it lacks the versions of the protocol")
     except (Unreadable, SnapshotUnreadable) as error:
         raise SnapshotInvalid(str(error)) from None
-    except first_release.DAMAGED as error:
+    except DAMAGED as error:
         raise SnapshotInvalid(f"its parts do not fit each other: {error!r}"[:300]) from None
-    return State(exchange, participation, upgrades)
-
-
-def _read(data: bytes | memoryview) -> dict[str, Section]:
-    """The sections by name, also of a state that the first release wrote. Errors: `Unreadable`."""
-    if not sections.is_one(data):
-        try:
-            return _of_first_release(data)
-        except first_release.Unreadable as error:
-            raise Unreadable(f"no release wrote this state: {error}") from None
-    return sections.read(data)
-
-
-def _of_first_release(data: bytes | memoryview) -> dict[str, Section]:
-    stored = first_release.read(data)
-    kept = stored_exchange.read_first_release(stored.exchange)
-    if stored.participation is not None:
-        kept.append(PARTICIPATION.pack(read_first_release(stored.participation)))
-    return {section.name: section for section in kept}
+    return State(exchange, participation, Upgrades(announced))

@@ -9,19 +9,18 @@ from pathlib import Path
 import msgspec
 
 from outcry.consensus import Committee, Genesis, Validator
-from outcry.consensus.upgrades import FIRST_VERSION
 from outcry.exchange.types.network import FIRST_EPOCH, NetworkGenesis
 from outcry.node.faults import GenesisInvalid
 from outcry.primitives import bls
 from outcry.primitives.codec import Malformed
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.ipfs.peer_id import public_key_in
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.primitives.text import document
 from outcry.primitives.text.text_files import TextUnreadable, parse_json, read_text
-from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX, seed_under
+from outcry.primitives.validator_set import genesis_seed
 from outcry.settlement import Deployment, TokenDeployment
 
 GENESIS_BYTES_MAX = 1 << 20  # larger files are refused with E431
@@ -34,25 +33,14 @@ def agreement(genesis: NetworkGenesis) -> Genesis:
         committee = Committee.of(network, set_)
     else:
         members = [Validator(item.consensus, item.power) for item in genesis.validators]
-        committee = Committee(network, FIRST_EPOCH, members, mark=seed_under(genesis.version))
+        committee = Committee(network, FIRST_EPOCH, members, mark=genesis_seed(genesis.version))
     return Genesis(cid_of(genesis.block()), genesis.time_ms, committee, genesis.epoch_ms)
 
 
 def check_genesis(genesis: NetworkGenesis) -> None:
     """What the shape alone does not say. Errors: `GenesisInvalid`."""
-    if genesis.version > FIRST_VERSION:
-        _check_version(genesis.version)
+    _check_version(genesis.version)
     validators = genesis.validators
-    if genesis.version < BALLOTS_VERSION and len(validators) > LEGACY_VALIDATORS_MAX:
-        raise GenesisInvalid(
-            f"version {genesis.version} of the protocol allows {LEGACY_VALIDATORS_MAX} validators; "
-            f"begin with version {BALLOTS_VERSION} or a later one"
-        )
-    if genesis.version < BALLOTS_VERSION and genesis.exchange.has_guard:
-        raise GenesisInvalid(
-            f"version {genesis.version} of the protocol cannot state the terms of the third vault; "
-            f"begin with version {BALLOTS_VERSION} or a later one"
-        )
     for field in ("name", "consensus", "peer_id", "sealing", "anchor", "evm"):
         if len({getattr(item, field) for item in validators}) < len(validators):
             raise GenesisInvalid(f"two validators have the same {field}")
@@ -81,12 +69,10 @@ def check_genesis(genesis: NetworkGenesis) -> None:
 
 def _check_version(version: int) -> None:
     """Raise `GenesisInvalid` if this release does not support the protocol version."""
-    from outcry.exchange.protocol import NEWEST  # all rules of the exchange: slow to import
-
-    if version > NEWEST:
+    if version > PROTOCOL_VERSION:
         raise GenesisInvalid(
             f"the network begins with version {version} of the protocol, and this release knows "
-            f"versions up to {NEWEST}; install a release that knows version {version}"
+            f"versions up to {PROTOCOL_VERSION}; install a release that knows version {version}"
         )
 
 

@@ -11,7 +11,6 @@ from dataclasses import dataclass
 from msgspec import structs
 
 from outcry.consensus.participation import genesis_powers, is_large_enough, median_stake
-from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, ExchangeGenesis, OperatorGenesis
 from outcry.exchange.types.genesis import check_genesis as check_exchange
 from outcry.exchange.types.network import (
@@ -25,6 +24,7 @@ from outcry.node.faults import GenesisInvalid
 from outcry.node.genesis.document import check_genesis
 from outcry.primitives.codec import Malformed
 from outcry.primitives.evm.guard import Terms, ValidatorTree
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.primitives.text import document
 from outcry.settlement import Deployment, Signer
 
@@ -49,7 +49,6 @@ class GenesisDraft:
     exchange: ExchangeGenesis
     validators: Sequence[ValidatorGenesis]
     epoch_ms: int
-    version: int = NEWEST
     admission: bool | None = None
 
     def signers(self) -> list[Signer]:
@@ -78,7 +77,7 @@ class GenesisDraft:
             vault_block=deployment.block,
             contracts=contracts,
             epoch_ms=self.epoch_ms,
-            version=self.version,
+            version=PROTOCOL_VERSION,
         )
         try:
             document.parse(NetworkGenesis, document.render(genesis))

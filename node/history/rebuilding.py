@@ -15,7 +15,7 @@ from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.execution.batch import decode_batch
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State, read_state
-from outcry.node.faults import SnapshotInvalid
+from outcry.node.faults import EarlierRules, SnapshotInvalid
 from outcry.node.supervision import Supervisor
 from outcry.node.sync.snapshots.contents import read_history
 from outcry.primitives.faults import RemoteFault
@@ -90,4 +90,7 @@ def _state_before(
                 return read_state(read_history(snapshot)[1], genesis)
     if index.block(1) is None:
         raise RowsLost(height, "this node has neither an older signed snapshot nor all blocks")
-    return State.first(genesis)
+    try:
+        return State.first(genesis)
+    except EarlierRules:
+        raise RowsLost(height, "this node has no older signed snapshot of this version") from None

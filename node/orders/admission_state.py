@@ -92,13 +92,11 @@ class StateUpdates:
 
     def __init__(self, exchange: Exchange) -> None:
         self._exchange = exchange
-        self._version = self._copied = 0
+        self._copied = 0
 
     def after(self, batch: Iterable[Admitted | Refused]) -> Iterator[dict[bytes, AccountFacts]]:
         """The facts of new accounts and of an executed batch's senders, in at least one part."""
         accounts = self._exchange.accounts
-        if self._version != self._exchange.version:  # new rules may change any account
-            self._version, self._copied = self._exchange.version, 0
         senders = {
             verdict.transaction.account for verdict in batch if isinstance(verdict, Admitted)
         }

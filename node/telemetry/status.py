@@ -16,7 +16,6 @@ from outcry.answers.node import (
 from outcry.exchange.pauses import PauseRecord, Pauses
 from outcry.node.rest import is_rest
 from outcry.node.telemetry.memory import resident_bytes
-from outcry.primitives.protocol_versions import known_faults
 
 if TYPE_CHECKING:
     from outcry.node.agreement.interface import AgreementStatus
@@ -148,5 +147,4 @@ def _protocol_of(node: "Node", agreed: "AgreementStatus") -> ProtocolView:
         following_ms=starts_ms if protocol.following_epoch else 0,
         announced_ppm=protocol.announced_ppm,
         stops_before_epoch=protocol.stops_before_epoch,
-        known_faults=known_faults(protocol.version),
     )

@@ -1,10 +1,8 @@
 """The protocol versions that this program knows, and what they mean for its node.
 
-    check_known(upgrades, KNOWN)                    # raises before a block of an unknown version
-    epoch = unknown_from(index, upgrades, KNOWN)    # at the start: from then on nothing is signed
+    check_known(upgrades, KNOWN, block.epoch)       # raises before a block of an unknown version
 
-`consensus.upgrades` says which version is in force. Programs differ in what they know, so a node
-takes that as an argument, and tests can run an older program beside a newer one.
+`consensus.upgrades` says which version is in force.
 """
 
 from collections.abc import Sequence
@@ -15,21 +13,32 @@ import msgspec
 import structlog
 
 from outcry.consensus.announcement import Start
-from outcry.consensus.block import decode_block
 from outcry.consensus.upgrades import FIRST_VERSION, Upgrades, first_unknown
-from outcry.exchange.protocol import VERSIONS
-from outcry.node.faults import OTHER_RULES_ADVICE, VersionUnknown
+from outcry.exchange.protocol import RULES
+from outcry.exchange.types.network import NetworkGenesis
+from outcry.node.faults import OTHER_RULES_ADVICE, EarlierRules, VersionUnknown
 from outcry.primitives import codec
-from outcry.primitives.protocol_versions import known_faults
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.storage import Index, IndexView
 
 log = structlog.get_logger(__name__)
 
-KNOWN: Final = tuple(rules.digest for rules in VERSIONS[FIRST_VERSION:])
-"""The rules of versions 2, 3 and so on that this program knows, each by the bytes that name it."""
+_EARLIER: Final = (
+    "9cb1d5f00ad5ddc1abf22dda6dee52dda641c7e216ab15520bcba8aff53202ea",
+    "80c153ff8473e6827c89fe2382071dcb3b74bc5b2b5d5c75eadb969afb23bc67",
+    "eb516ebdad84bb9e63c0c2b2d76068e052db232bb5466928c0bea3841d735873",
+    "471d9a302150ddcae0dc4ca56b0f2a1f9cd841befa7497997381a54f07909959",
+    "6669782158a95e103c00d7ca2f5838657bb521b9f4e44fad75dc1478bc03ef17",
+    "ca13c88124ac396d5532265e0dc019f7e48e5f2744b5fedd2261b491168570c3",
+    "66697821cca5f1dbe981e41e6a067f4dba55a1f289673d90a14f3f4cd0327807",
+    "08552306510fa01f0b46d0a44f2ebbb19e38588e4dbb93913713282302d9d67a",
+)
+KNOWN: Final = (*map(bytes.fromhex, _EARLIER), RULES)
+"""The names of the rules of versions 2, 3 and so on. The predecessor runs all but the last."""
 
 PPM: Final = 1_000_000
 STARTS_MARK: Final = "protocol/starts"  # what the index keeps of versions that are certain
+HANDOVER_MARK: Final = "protocol/handover"  # the version for which the node has a state
 
 
 @dataclass(frozen=True)
@@ -42,7 +51,6 @@ class ProtocolStatistics:
     following_epoch       epoch with which the next version begins; 0 if that is not certain yet
     announced_ppm         part of the power that has announced the next version, in millionths
     stops_before_epoch    epoch before which the node stops, as it does not know its version; or 0
-    known_faults          known ways to take money from others in the version in force
     """
 
     version: int
@@ -51,7 +59,6 @@ class ProtocolStatistics:
     following_epoch: int
     announced_ppm: int
     stops_before_epoch: int
-    known_faults: int
 
 
 def statistics_of(upgrades: Upgrades, known: Sequence[bytes]) -> ProtocolStatistics:
@@ -64,7 +71,6 @@ def statistics_of(upgrades: Upgrades, known: Sequence[bytes]) -> ProtocolStatist
         0 if following is None else following.epoch,
         0 if following is None else PPM * following.power // following.total,
         0 if unknown is None else unknown[1],
-        len(known_faults(upgrades.version)),
     )
 
 
@@ -73,11 +79,28 @@ def newest_of(known: Sequence[bytes]) -> int:
     return FIRST_VERSION + len(known)
 
 
-def check_known(upgrades: Upgrades, known: Sequence[bytes]) -> None:
-    """Whether the version in force is one that a program knows. Errors: `VersionUnknown`."""
+def check_known(upgrades: Upgrades, known: Sequence[bytes], epoch: int) -> None:
+    """Check that a program knows the version of an epoch. Errors: `VersionUnknown`."""
     found = first_unknown(upgrades.starts, known)
-    if found is not None and found[1] <= upgrades.epoch:
+    if found is not None and found[1] <= epoch:
         raise VersionUnknown(*found, newest_of(known))
+
+
+def check_first_block(genesis: NetworkGenesis) -> None:
+    """Check that this release can execute a network from its genesis. Errors: `EarlierRules`."""
+    if genesis.version < PROTOCOL_VERSION:
+        raise EarlierRules
+
+
+def handover_mark(version: int) -> tuple[str, bytes]:
+    """What the index keeps once the node has a state from which `version` goes on."""
+    return HANDOVER_MARK, codec.encode(version)
+
+
+def handed_over_version(index: IndexView) -> int:
+    """The version of the `handover_mark`; 0 if there is none."""
+    found = index.mark(HANDOVER_MARK)
+    return 0 if found is None else msgspec.msgpack.decode(found, type=int)
 
 
 def starts_mark(upgrades: Upgrades) -> tuple[str, bytes]:
@@ -91,24 +114,16 @@ def stored_starts(index: Index | IndexView) -> list[Start]:
     return [] if found is None else msgspec.msgpack.decode(found, type=list[Start])
 
 
-def stored_version(index: IndexView, network: bytes) -> int:
-    """The version of the newest stored block; the first version if there is none."""
-    newest = index.newest()
-    wire = None if newest is None else index.blocks.get(newest.block)
-    epoch = 0 if wire is None else decode_block(wire, network).epoch
-    return FIRST_VERSION + sum(start.epoch <= epoch for start in stored_starts(index))
+def certain_starts(index: Index, upgrades: Upgrades) -> list[Start]:
+    """The starts that a node knows before it executes any block: its state may lack some."""
+    return max(stored_starts(index), list(upgrades.starts), key=len)
 
 
-def unknown_from(index: Index, upgrades: Upgrades, known: Sequence[bytes]) -> int | None:
-    """Like `warn_of_unknown`, for a node that starts: if all are silent, no block will come."""
-    return warn_of_unknown(max(stored_starts(index), list(upgrades.starts), key=len), known)
-
-
-def warn_of_unknown(starts: Sequence[Start], known: Sequence[bytes]) -> int | None:
-    """Log and return the first epoch whose rules a program does not know, if there is one."""
+def warn_of_unknown(starts: Sequence[Start], known: Sequence[bytes]) -> None:
+    """Log the first version that is certain, and whose rules a program does not know."""
     found = first_unknown(starts, known)
     if found is None:
-        return None
+        return
     version, epoch = found
     if version > newest_of(known):
         meaning = (
@@ -121,4 +136,3 @@ def warn_of_unknown(starts: Sequence[Start], known: Sequence[bytes]) -> int | No
             f"from the network's; {OTHER_RULES_ADVICE}"
         )
     log.warning("upgrade_needed", version=version, epoch=epoch, meaning=meaning)
-    return epoch

@@ -33,7 +33,6 @@ from outcry.primitives import codec
 from outcry.primitives.codec import Bytes32, Malformed, Record, Unsigned
 from outcry.primitives.hashing import digest
 from outcry.primitives.ipfs.pieces import PIECE_BYTES, count_pieces, is_piece
-from outcry.primitives.protocol_versions import HELD_FILES_VERSION
 
 _PICK: Final = "outcry/storage-challenge/1"
 
@@ -139,7 +138,7 @@ class Challenges:
             self._epoch, self.questions, self.shown = block.epoch, (), None
         if not self.questions or block.time_ms < self._closes_ms:
             return None
-        if leases is not None and leases.context.version >= HELD_FILES_VERSION:
+        if leases is not None:
             self._answered = {  # without answers a file has no majority
                 one for one in self._answered if self.questions[one].lease in leases.by_number
             }
@@ -168,11 +167,7 @@ class Challenges:
         copies, found = leases.rules.copies, []
         turns = range(-(-len(in_force.members) // copies))
         draws = [digest(_PICK, self._network, beacon, turn.to_bytes(2, "big")) for turn in turns]
-        if leases.context.version >= HELD_FILES_VERSION:
-            files = leases.pick(draws)
-        else:
-            files = (leases.at(int.from_bytes(draw, "big") % len(leases)) for draw in draws)
-        for picked, lease in zip(draws, files, strict=True):
+        for picked, lease in zip(draws, leases.pick(draws), strict=True):
             if not lease.key:
                 continue
             decliners = leases.decliners(lease.number)

@@ -38,7 +38,6 @@ from outcry.consensus.participation import (
     judge,
 )
 from outcry.consensus.participation.remembered import conviction_records, convictions_of
-from outcry.consensus.upgrades import FIRST_VERSION
 from outcry.exchange import EpochInput, Exchange, Registration
 from outcry.exchange.types.block import ScoredEpochInput
 from outcry.exchange.types.network import FIRST_EPOCH, NetworkGenesis
@@ -59,9 +58,8 @@ from outcry.node.validators.remembered import (
 )
 from outcry.primitives import codec
 from outcry.primitives.hashing import digest
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.primitives.sealing import Opening as Opened
-from outcry.primitives.validator_set import seed_under
+from outcry.primitives.validator_set import marked_seed
 
 # Both are alike on all nodes, because snapshots hold what is kept.
 REPORTS_KEPT_ITEMS_MAX = 64  # epochs whose numbers a node can still explain
@@ -336,16 +334,15 @@ class Participation:
     def follow_parameters(self, exchange: Exchange) -> None:
         """Take over what proposals can change: before each election, and after a restore."""
         assert exchange.staking is not None
-        if exchange.version >= BALLOTS_VERSION:
-            self.rules = replace(self.rules, stake_min=exchange.staking.stake_min)
-            self._changed_epoch_ms = exchange.changed_epoch_ms
+        self.rules = replace(self.rules, stake_min=exchange.staking.stake_min)
+        self._changed_epoch_ms = exchange.changed_epoch_ms
 
     def count_in_days(self, day_ms: int, time_ms: int) -> None:
         """Apply the limits of `Pace` from the block of `time_ms` on, unless `day_ms` is 0."""
         if day_ms and self.pace is None:
             self.pace = Pace(PaceRecord(day_ms, time_ms))
 
-    def after(self, roster: Iterable[Registration], version: int = FIRST_VERSION) -> None:
+    def after(self, roster: Iterable[Registration]) -> None:
         """Compute the set of the next epoch; once, after an epoch's first block."""
         in_force, standings = self._witness.in_force, self._standings
         candidates = candidates_of(roster, in_force)
@@ -353,7 +350,7 @@ class Participation:
             election = elect(self.rules, in_force, standings, candidates, in_force.epoch + 1)
         else:
             election = self.pace.elect(self.rules, in_force, standings, candidates, self.epoch_ms)
-        seed = seed_under(version, self._beacon, self._changed_epoch_ms)
+        seed = marked_seed(self._beacon, self._changed_epoch_ms)
         election = replace(election, set=structs.replace(election.set, seed=seed))
         self.election = election
         self._standings, self._released = election.standings, election.released

@@ -20,13 +20,7 @@ from outcry.exchange.orders.cancellations import Acting
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import Fence
 from outcry.exchange.types.events import Authorized, Fenced, Rejected
-from outcry.exchange.types.faults import (
-    EnvelopeFault,
-    Expired,
-    LifetimeTooLong,
-    MalformedEnvelope,
-    SealedWrongly,
-)
+from outcry.exchange.types.faults import EnvelopeFault, Expired, LifetimeTooLong, SealedWrongly
 from outcry.exchange.types.pauses import TransactionPaused
 from outcry.exchange.work.scheduler import Scheduler
 
@@ -34,10 +28,10 @@ LIFETIME_HEIGHTS_MAX: Final = 20_000  # an envelope valid further ahead is refus
 
 
 class Acceptance:
-    """The rules by which one `version` of the protocol accepts a transaction."""
+    """The rules by which an exchange accepts a transaction."""
 
-    def __init__(self, context: ExchangeContext, scheduler: Scheduler, version: int) -> None:
-        self._context, self._scheduler, self._version = context, scheduler, version
+    def __init__(self, context: ExchangeContext, scheduler: Scheduler) -> None:
+        self._context, self._scheduler = context, scheduler
         self._accounts, self._engine = context.accounts, context.engine
         self._pauses = context.the(Pauses)
 
@@ -47,11 +41,6 @@ class Acceptance:
         Errors: the `EnvelopeFault` with which a block at `height` would reject the transaction.
         """
         context, transaction = self._context, admitted.transaction
-        if admitted.version > self._version:
-            raise MalformedEnvelope(
-                f"this needs version {admitted.version} of the protocol, and the network lives by "
-                f"version {self._version}; outcry status says when the next one starts"
-            )
         account = self._accounts.known(transaction.account)
         if self._pauses.in_force:
             self._pauses.check_transaction(account, transaction)

@@ -5,11 +5,10 @@
     verdict = judge(wire, domain)                     # of bytes that are in a batch already
 
 These are pure functions: every validator gets the same answer, so it may be cached, and a batch
-that holds a bad envelope executes the same everywhere. An answer also names the version of the
-protocol that knows such a transaction: networks on an older one take it for malformed.
+that holds a bad envelope executes the same everywhere.
 """
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Annotated, Any, Final, Union
 
@@ -19,7 +18,6 @@ from outcry.exchange.action_lists import scope_needed as scope_needed
 from outcry.exchange.envelope import (
     AUTHORIZE,
     ENVELOPE_BYTES_MAX,
-    SIGNED_WITHDRAWALS_VERSION,
     WITHDRAW,
     Admitted,
     Authorization,
@@ -31,15 +29,13 @@ from outcry.exchange.envelope import (
     Void,
     envelope_id,
 )
-from outcry.exchange.protocol import FEATURE_OF, NEWEST, VERSIONS
+from outcry.exchange.protocol import FEATURE_OF
 from outcry.exchange.types.actions import (
     ACTIONS_ITEMS_MAX,
     Action,
     CancelAfter,
     CloseAccount,
     Place,
-    TokenId,
-    needs_wide_markets,
 )
 from outcry.exchange.types.faults import (
     BadKeys,
@@ -49,7 +45,6 @@ from outcry.exchange.types.faults import (
     SealedWrongly,
     WrongNetwork,
 )
-from outcry.exchange.types.genesis import TOKENS_ITEMS_MAX
 from outcry.primitives import codec, ed25519, secp256k1
 from outcry.primitives.codec import Malformed, Oversized
 from outcry.primitives.evm.eip712 import Domain
@@ -57,36 +52,13 @@ from outcry.primitives.faults import RemoteFault
 from outcry.primitives.text.mismatch import record_mismatch
 
 REGISTRATIONS_PER_ENVELOPE_MAX: Final = 1  # their proofs cost milliseconds; more: E101
-WIDE_MARKETS_VERSION: Final = 2  # before it no action can name a market beyond the first 64
-WIDE_TOKENS_VERSION: Final = 7  # nor, before this one, a token beyond the first 16
-SEALED_CHECKS_VERSION: Final = 8  # before it, a sealed envelope could close its account 64 times
-
-SINCE: Final[Mapping[type[Action], int]] = {
-    action: rules.number
-    for rules in VERSIONS
-    for feature in rules.features
-    for action in feature.actions
-}
-"""All actions, each with the first version of the protocol that knows it."""
-
-_TOKEN_FIELDS: Final = {
-    action: [name for name, kind in action.__annotations__.items() if kind == TokenId]
-    for action in SINCE
-}
-_BY_VALUES: Final = codec.AMOUNT_MAX  # for a version that depends on the values in an action
-_VERSIONS: Final = {
-    kind: _BY_VALUES
-    if _TOKEN_FIELDS[kind] or kind.version_needed is not Action.version_needed
-    else SINCE[kind]
-    for kind in SINCE
-}
 
 _EXITS: Final = frozenset(
     {CancelAfter}.union(*(one.exits + one.coupled for one in FEATURE_OF.values())) - {Place}
 )
 
 ACTIONS: Final[Any] = Annotated[
-    list[Union[tuple(SINCE)]],  # type: ignore[misc]  # noqa: UP007  # made of the features
+    list[Union[tuple(FEATURE_OF)]],  # type: ignore[misc]  # noqa: UP007  # made of the features
     msgspec.Meta(min_length=1, max_length=ACTIONS_ITEMS_MAX),
 ]
 """The actions of one envelope."""
@@ -136,9 +108,8 @@ def claimed(wire: bytes, domain: Domain) -> Admitted:
         raise WrongNetwork(transaction.network, domain.network)
     name = envelope_id(wire, domain.network)
     if not isinstance(transaction, Envelope):
-        return Admitted(name, transaction, version=_version_of_kind(transaction))
-    actions = decode_actions(transaction.payload)
-    return Admitted(name, transaction, tuple(actions), version_of(actions))
+        return Admitted(name, transaction)
+    return Admitted(name, transaction, tuple(decode_actions(transaction.payload)))
 
 
 def screen(wire: bytes, domain: Domain) -> Admitted | Unproved:
@@ -176,30 +147,20 @@ def judge(wire: bytes, domain: Domain) -> Admitted | Refused:
     """`admit` for bytes that are already in a batch: a fault becomes part of the result."""
     try:
         return admit(wire, domain)
-    except (OversizedEnvelope, MalformedEnvelope) as fault:
+    except (OversizedEnvelope, MalformedEnvelope, WrongNetwork, BadSignature, BadKeys) as fault:
         return Refused(envelope_id(wire, domain.network), fault.code)
-    except WrongNetwork as fault:
-        version = _version_of_kind(_decode(wire))
-        return Refused(envelope_id(wire, domain.network), fault.code, version=version)
-    except (BadSignature, BadKeys) as fault:
-        return Refused(envelope_id(wire, domain.network), fault.code, version=_version_in(wire))
 
 
-def unsigned(
-    name: bytes, network: bytes, account: bytes, payload: bytes, known: int = NEWEST
-) -> Admitted:
+def unsigned(name: bytes, network: bytes, account: bytes, payload: bytes) -> Admitted:
     """What an owner asks for through the vault, which vouches for the address, as an envelope
-    `name`. The network is on version `known` of the protocol.
+    `name`.
 
     A registration's proofs take milliseconds. Errors: `MalformedEnvelope`, `BadKeys`.
     """
     actions = decode_actions(payload)
-    version = version_of(actions)
-    if version > known:  # before all else, as a program that knows no more would say
-        raise MalformedEnvelope(f"this needs version {version} of the protocol")
     _check_together(actions)
     envelope = Envelope(network, account, bytes(32), 0, 0, payload, bytes(64))
-    return Unproved(Admitted(name, envelope, tuple(actions), version)).prove()
+    return Unproved(Admitted(name, envelope, tuple(actions))).prove()
 
 
 def unsealed(admitted: Admitted, plain: bytes | None) -> Admitted | Void:
@@ -209,31 +170,12 @@ def unsealed(admitted: Admitted, plain: bytes | None) -> Admitted | Void:
     """
     try:
         actions = decode_actions(plain or b"")
+        check_kinds(kinds := [type(action) for action in actions])
     except MalformedEnvelope:
         return Void(admitted.id, SealedWrongly.code, admitted)
-    kinds = [type(action) for action in actions]
     if any(kind.is_slow for kind in set(kinds)):
         return Void(admitted.id, SealedWrongly.code, admitted)
-    opened = Admitted(admitted.id, admitted.transaction, tuple(actions), version_of(actions))
-    try:
-        check_kinds(kinds)
-    except MalformedEnvelope:
-        return Void(
-            admitted.id, SealedWrongly.code, admitted, opened, version=SEALED_CHECKS_VERSION
-        )
-    return opened
-
-
-def by_rules_of(version: int, item: Admitted | Refused) -> Admitted | Refused:
-    """What a verdict is in a network on this version of the protocol: as if the program had never
-    heard of a later one."""
-    if item.version <= version:
-        return item
-    if isinstance(item, Void) and item.opened is not None:
-        return by_rules_of(version, item.opened)
-    if isinstance(item, Admitted) and isinstance(item.transaction, SealedEnvelope):
-        return Void(item.id, SealedWrongly.code, Admitted(item.id, item.transaction))
-    return Refused(item.id, MalformedEnvelope.code)
+    return Admitted(admitted.id, admitted.transaction, tuple(actions))
 
 
 def check_actions(actions: Sequence[Action]) -> None:
@@ -248,39 +190,6 @@ def check_actions(actions: Sequence[Action]) -> None:
     except (Malformed, OverflowError, UnicodeEncodeError):
         why = record_mismatch(actions) or f"it needs 1 to {ACTIONS_ITEMS_MAX} actions"
         raise MalformedEnvelope(f"no envelope can carry this: {why}; correct that") from None
-
-
-def version_of(actions: Sequence[Action]) -> int:
-    """The first version of the protocol that knows all of these."""
-    version = max([_VERSIONS[type(action)] for action in actions], default=1)
-    if version == _BY_VALUES:
-        version = max(map(_version_by_values, actions))
-    if version < WIDE_MARKETS_VERSION and any(map(needs_wide_markets, actions)):
-        return WIDE_MARKETS_VERSION
-    return version
-
-
-def _version_by_values(action: Action) -> int:
-    """The first version of the protocol that knows such an action, and allows its values."""
-    kind = type(action)
-    is_wide = any(getattr(action, name) >= TOKENS_ITEMS_MAX for name in _TOKEN_FIELDS[kind])
-    return max(SINCE[kind], action.version_needed(), WIDE_TOKENS_VERSION if is_wide else 1)
-
-
-def _version_of_kind(transaction: Transaction) -> int:
-    """The first version of the protocol that can decode such a transaction, whatever is in it."""
-    return SIGNED_WITHDRAWALS_VERSION if isinstance(transaction, SignedWithdrawal) else 1
-
-
-def _version_in(wire: bytes) -> int:
-    """That of what is in a transaction whose signature or keys are wrong."""
-    try:
-        transaction = _decode(wire)
-        if isinstance(transaction, Envelope):
-            return version_of(decode_actions(transaction.payload))
-    except (OversizedEnvelope, MalformedEnvelope):
-        return 1  # it is so by the rules of all versions
-    return _version_of_kind(transaction)
 
 
 def _decode(wire: bytes) -> Transaction:
@@ -372,4 +281,4 @@ def _admit_withdrawal(name: bytes, request: SignedWithdrawal, domain: Domain) ->
     signed = WITHDRAW.digest(domain, *request.terms)
     if secp256k1.recover(signed, request.signature) != request.owner:
         raise BadSignature("the account's owner did not sign this withdrawal")
-    return Admitted(name, request, version=SIGNED_WITHDRAWALS_VERSION)
+    return Admitted(name, request)

@@ -62,7 +62,6 @@ class ExchangeContext:
         """Makes room for state that grows without end; in a node, on disk."""
         self.attachments: dict[str, Buffer] = {}
         """Those of a snapshot, until their features are restored."""
-        self.version = 0
         self.height = 0
         self.time_ms = 0
         self.before_ms = 0

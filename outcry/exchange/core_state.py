@@ -145,9 +145,10 @@ BOOKS: Final = Form("books", 1, BooksRecord)
 
 
 def accounts_record(accounts: Accounts) -> AccountsRecord:
-    tokens, is_padded = accounts.token_ids.count, accounts.stores_unused_wallets
+    """An account ends with its last used wallet; the first one shows how many tokens there are."""
+    tokens = accounts.token_ids.count
     return AccountsRecord.of(
-        _kept_account(account, tokens if is_padded or not account.index else account.genesis_tokens)
+        _kept_account(account, account.genesis_tokens if account.index else tokens)
         for account in accounts.by_index
     )
 

@@ -29,10 +29,10 @@ RESUMPTION_WORK: Final = 5  # for a triggered order, a child order, or an action
 
 
 class Dispatcher:
-    """The dispatcher of actions to the features that an exchange has under one `version`."""
+    """The dispatcher of actions to the features of an exchange."""
 
-    def __init__(self, context: ExchangeContext, version: int) -> None:
-        self._context, self._engine, self._version = context, context.engine, version
+    def __init__(self, context: ExchangeContext) -> None:
+        self._context, self._engine = context, context.engine
         self._commitments, self._triggers = context.the(Commitments), context.the(Triggers)
         self._owners, self._pauses = context.the(Owners), context.the(Pauses)
         self._restricted, allowances = context.restricted, context.get(Allowances)
@@ -55,7 +55,7 @@ class Dispatcher:
         try:
             account = accounts.known(entry.account)
             request = entry.accumulator, self._context.network, entry.account, entry.actions
-            admitted = unsigned(*request, self._version)
+            admitted = unsigned(*request)
         except RemoteFault as fault:
             self._engine.emit(Rejected(entry.accumulator, fault.code))
             self._context.reasons.note(entry.accumulator, None, fault)

@@ -9,7 +9,7 @@ one hides its actions until its place in the sequence is fixed. The owner can al
 directly, which needs no such key. `exchange.admission` says whether bytes are one of these.
 """
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import lru_cache
 from typing import Annotated, final
 
@@ -28,7 +28,7 @@ from outcry.primitives.hashing import digest
 from outcry.primitives.sealing import Group, Sealed, Sealer, seal
 
 ENVELOPE_BYTES_MAX = 16_384  # larger: refused with E106
-SIGNED_WITHDRAWALS_VERSION = 6  # of the protocol; before it a `SignedWithdrawal` is malformed
+
 _CONTEXTS_ITEMS_MAX = 4_096  # of the newest sealed envelopes; older ones are computed again
 _SIGNED = "outcry/envelope/1"
 _SIGNED_SEALED = "outcry/sealed-envelope/1"
@@ -174,24 +174,20 @@ class Admitted:
     """A transaction whose bytes and signature are right.
 
     `actions` is empty for an authorization, for a sealed envelope until it is opened, and for a
-    signed withdrawal until its turn. Networks on an older `version` of the protocol take it for
-    malformed.
+    signed withdrawal until its turn.
     """
 
     id: bytes
     transaction: Transaction
     actions: tuple[Action, ...] = ()
-    version: int = 1
 
 
 @dataclass(frozen=True, slots=True)
 class Refused:
-    """Bytes that came into a batch but are not a valid transaction, and the fault's code by the
-    rules from `version` on; by older ones they are malformed."""
+    """Bytes that came into a batch but are not a valid transaction, and the fault's code."""
 
     id: bytes
     code: str
-    version: int = field(default=1, kw_only=True)
 
 
 @dataclass(frozen=True, slots=True)
@@ -199,11 +195,10 @@ class Void(Refused):
     """A sealed envelope that has its place, and nothing to execute: its nonce is used up.
 
     With E112 its sender is at fault, and loses a bond. With E020 it was sealed to validators whose
-    epoch was over when it got its place. Networks before its `version` execute it as `opened`.
+    epoch was over when it got its place.
     """
 
     admitted: Admitted
-    opened: Admitted | None = None
 
 
 def envelope_id(wire: bytes, network: bytes) -> bytes:

@@ -21,10 +21,10 @@ times of blocks.
 The counters hold the root of the balances that the last rollup block has published, what fees were
 collected, and to whom they went. Volumes, tiers and referrals follow from the events.
 
-Where there are stakes, an account's leaf holds its own, and the counters the epoch and a digest of
-all registrations. A block that begins an epoch is encoded together with its `EpochInput`. From
-version 9 on there is no such digest: registrations, ballots and delegations follow from their
-events and these inputs. Which files are leased follows from `Leased` and `LeaseEnded`.
+Where there are stakes, an account's leaf holds its own, and the counters hold the epoch. A block
+that begins an epoch is encoded together with its `EpochInput`. Registrations, ballots and
+delegations follow from their events and these inputs. Which files are leased follows from `Leased`
+and `LeaseEnded`.
 
 An owner's name is in the leaf of its main account. Which names rest follows from
 `Named`, and which rooms there are from `RoomSet` and `RoomClosed`.
@@ -40,13 +40,11 @@ from collections.abc import Iterable, Sequence
 
 from outcry.exchange.acceptance import LIFETIME_HEIGHTS_MAX as LIFETIME_HEIGHTS_MAX
 from outcry.exchange.acceptance import Acceptance
-from outcry.exchange.admission import by_rules_of
 from outcry.exchange.context import ExchangeContext
-from outcry.exchange.core_state import TimeRecord
+from outcry.exchange.core_state import AccountsRecord, TimeRecord, restore_accounts
 from outcry.exchange.dispatch import Dispatcher
 from outcry.exchange.due import NEVER
-from outcry.exchange.envelope import Admitted, Refused, SealedEnvelope
-from outcry.exchange.feature import Feature
+from outcry.exchange.envelope import Admitted, SealedEnvelope
 from outcry.exchange.hooks import Hooks
 from outcry.exchange.money.conservation import Conservation
 from outcry.exchange.money.deposits import Deposits
@@ -59,7 +57,7 @@ from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.triggers import Triggers
 from outcry.exchange.pauses import Pauses
-from outcry.exchange.protocol import NEWEST, VERSIONS
+from outcry.exchange.protocol import FEATURES
 from outcry.exchange.queries import Queries
 from outcry.exchange.types.block import BlockInput, BlockResult, Entry, EntryKind, Observation
 from outcry.exchange.types.events import Event
@@ -69,11 +67,11 @@ from outcry.exchange.types.network import ValidatorGenesis
 from outcry.exchange.types.pauses import EPOCHS, FILLS
 from outcry.exchange.work.carry_over import CarryOver
 from outcry.exchange.work.pacing import Pace
-from outcry.exchange.work.scheduler import MeteredScheduler, Scheduler, check_under_way
+from outcry.exchange.work.scheduler import MeteredScheduler, check_under_way
 from outcry.primitives import codec, later_fields
 from outcry.primitives.hashing import digest
 from outcry.primitives.merkle import MerkleTree
-from outcry.primitives.protocol_versions import ADAPTIVE_VERSION, TRIMMED_WALLETS_VERSION
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.primitives.runtime.buffers import NewBuffer
 
 _STATE = "outcry/state/1"
@@ -84,10 +82,10 @@ class Exchange(Queries):
     """All accounts and markets of one network, after the block at `height`.
 
     `root` is the state root (see the module), `time_ms` the time of that block. Genesis has
-    height 0 and a root of its own. `version` is that of the protocol by which the last block was
-    executed. `validators` and `vault` are those of the network's genesis; where the exchange's
-    genesis has staking, the former are the first registrations, and the latter names the rollup
-    blocks that they answer for. `contracts` are the addresses of the genesis' tokens.
+    height 0 and a root of its own. `validators` and `vault` are those of the network's genesis;
+    where the exchange's genesis has staking, the former are the first registrations, and the latter
+    names the rollup blocks that they answer for. `contracts` are the addresses of the genesis'
+    tokens. `accounts` are those of a snapshot, among which the features find their own.
 
     Errors: `InvalidGenesis`.
     """
@@ -100,7 +98,7 @@ class Exchange(Queries):
         vault: bytes = bytes(20),
         new_buffer: NewBuffer = bytearray,
         contracts: Sequence[bytes] = (),
-        version: int = NEWEST,
+        accounts: AccountsRecord | None = None,
     ) -> None:
         check_genesis(genesis)
         self.genesis = genesis
@@ -110,32 +108,19 @@ class Exchange(Queries):
         )
         self.accounts, self.engine = context.accounts, context.engine
         context.touched.add(context.accounts.fees)
-        self.version = 0
-        self.features: tuple[Feature, ...] = ()
         self._tree = MerkleTree()
         self._money = Conservation(context)
         self._history = digest(_HISTORY, network, later_fields.encode(genesis))
-        self.upgrade_to(version)
-        self.root = self._seal()
-
-    def upgrade_to(self, version: int) -> None:
-        """Apply the rules of a later protocol version from now on."""
-        context = self.context
-        for rules in VERSIONS[self.version : version]:
-            for kind in rules.features:
-                if kind.is_in(self.genesis):
-                    context.add(kind)
-        self.version = self.context.version = version
-        context.accounts.stores_unused_wallets = version < TRIMMED_WALLETS_VERSION
-        self.features = tuple(context.features.values())
+        if accounts is not None:
+            restore_accounts(context.accounts, accounts)
+        self.features = tuple(context.add(kind) for kind in FEATURES if kind.is_in(genesis))
         self.pauses = context.the(Pauses)
         self._hooks = Hooks(self.features, self.pauses)
-        self._dispatcher = Dispatcher(context, version)
+        self._dispatcher = Dispatcher(context)
         context.act = self._dispatcher.resume
-        self._carry_over = context.get(CarryOver)
-        scheduler = Scheduler if self._carry_over is None else MeteredScheduler
-        self.scheduler = scheduler(context, self._dispatcher)
-        self._acceptance = Acceptance(context, self.scheduler, version)
+        self._carry_over = context.the(CarryOver)
+        self.scheduler = MeteredScheduler(context, self._dispatcher)
+        self._acceptance = Acceptance(context, self.scheduler)
         self.commitments = context.the(Commitments)
         self.withdrawals = context.the(WithdrawalQueue)
         self.inbox, self.fees, self.rollups = (
@@ -143,8 +128,9 @@ class Exchange(Queries):
             context.the(Fees),
             context.the(Rollups),
         )
-        self._rollup_schedule = context.get(LightRollups) or self.rollups
+        self._rollup_schedule = context.the(LightRollups)
         self.triggers = context.the(Triggers)
+        self.root = b"" if accounts is not None else self._seal()  # see `begin_again`
 
     # ---- blocks -------------------------------------------------------------------------------
 
@@ -152,7 +138,7 @@ class Exchange(Queries):
         """Execute the next block: the beginning of an epoch if it is one, what is due by itself,
         the inbox, transactions in sequence behind those that came through the inbox, auctions and
         all that follows from the transactions, and the rollup cut. The features are asked in the
-        order that `exchange.protocol.version_1` gives.
+        order that `exchange.protocol` gives.
 
         Whatever is wrong with a transaction becomes an event.
         Errors: `BlockOutOfOrder` and `EpochInvalid`, before anything changed. After `StateCorrupt`
@@ -160,24 +146,19 @@ class Exchange(Queries):
         """
         self._begin(block)
         context, hooks, scheduler = self.context, self._hooks, self.scheduler
-        if self._carry_over is not None and self._carry_over.beacon is not None:
-            self._use_beacon(self._carry_over.beacon)
+        if (beacon := self._carry_over.beacon) is not None:
+            for use in hooks.on_beacon:
+                use(beacon)
             self._carry_over.beacon = None
         self._observe(block.observations)
         self._hear(block)
         for begin in hooks.begin_block:
             begin()
         requests = self._take_entries()
-        transactions: Sequence[Admitted | Refused] = block.transactions
-        if self.version < NEWEST:
-            transactions = [
-                item if item.version <= self.version else by_rules_of(self.version, item)
-                for item in transactions
-            ]
         for hook in hooks.on_transactions:
-            hook(transactions)
+            hook(block.transactions)
         scheduler.begin_block(block)
-        batch = self._acceptance.accept_all(transactions)
+        batch = self._acceptance.accept_all(block.transactions)
         for resume in hooks.resume:
             resume()
         for entry in requests:
@@ -211,25 +192,16 @@ class Exchange(Queries):
     def hear_beacon(self, beacon: bytes) -> None:
         """Take an epoch's randomness, between two blocks.
 
-        From version 8 on the next block uses it, so that a failure can be recovered from.
+        The next block uses it, so that a failure can be recovered from.
         """
-        if self._carry_over is None:
-            self._use_beacon(beacon)
-        else:
-            self._carry_over.beacon = beacon
+        self._carry_over.beacon = beacon
 
-    def _use_beacon(self, beacon: bytes) -> None:
-        for hook in self._hooks.on_beacon:
-            hook(beacon)
-
-    def due_ms(self) -> int | None:
-        """The block time up to which it needs no empty block; None if its version needs all."""
-        if self.version < ADAPTIVE_VERSION:
-            return None
+    def due_ms(self) -> int:
+        """The block time up to which it needs no empty block."""
         return min([due_ms() for due_ms in self._hooks.due_ms], default=NEVER)
 
     def _begin(self, block: BlockInput) -> None:
-        """Let the time of a block, its version and its epoch begin.
+        """Let the time of a block and its epoch begin.
 
         Errors: `BlockOutOfOrder`, `EpochInvalid`; then nothing changed.
         """
@@ -238,11 +210,6 @@ class Exchange(Queries):
             raise BlockOutOfOrder(
                 f"block {block.height} at {block.time_ms} ms cannot follow block {context.height} "
                 f"at {context.time_ms} ms; start the node again, which fetches missing blocks"
-            )
-        if not self.version <= block.version <= NEWEST:
-            raise BlockOutOfOrder(
-                f"block {block.height} is of version {block.version} of the protocol, and this "
-                f"node is at {self.version} and knows up to {NEWEST}; install the newest release"
             )
         if epoch is not None:
             if registry is None:
@@ -257,12 +224,9 @@ class Exchange(Queries):
         )
         context.verdicts, context.history = block.proofs, self._history
         context.clocks = block.clocks
-        is_new_version = block.version > self.version
-        if is_new_version:
-            self.upgrade_to(block.version)
-        if is_new_version or epoch is not None or block.pauses or self.pauses.scheduled():
+        if block.is_upgrade or epoch is not None or block.pauses or self.pauses.scheduled():
             were_paused = bool(self.pauses.in_force)
-            self.pauses.end_due(is_new_version=is_new_version, is_new_epoch=epoch is not None)
+            self.pauses.end_due(is_new_version=block.is_upgrade, is_new_epoch=epoch is not None)
             self.pauses.begin(block.pauses)
             if were_paused or self.pauses.in_force:
                 self._hooks = Hooks(self.features, self.pauses)
@@ -279,8 +243,7 @@ class Exchange(Queries):
         fields: tuple[object, ...] = (block.height, block.time_ms, ids, block.observations, events)
         if block.epoch is not None:
             fields = (*fields, block.epoch)
-        if block.version > 1:
-            fields = (*fields, block.version)
+        fields = (*fields, PROTOCOL_VERSION)
         return (*fields, block.prices) if self._hooks.on_prices else fields
 
     def _observe(self, observations: Iterable[tuple[int, Observation]]) -> None:
@@ -357,7 +320,7 @@ class Exchange(Queries):
     def time_record(self) -> TimeRecord:
         """Where it is; `exchange.snapshots` keeps it with all the rest."""
         context = self.context
-        fields = self.version, context.height, context.time_ms
+        fields = PROTOCOL_VERSION, context.height, context.time_ms
         return TimeRecord(*fields, self._history, self.root, list(context.supply))
 
     def begin_again(self, record: TimeRecord) -> None:

@@ -41,7 +41,7 @@ from outcry.exchange.pauses import (
     feature_pause,
     market_pause,
 )
-from outcry.exchange.protocol import FEATURE_OF, VERSIONS
+from outcry.exchange.protocol import FEATURE_OF
 from outcry.exchange.types import actions
 from outcry.exchange.types.block import BlockInput
 from outcry.exchange.types.faults import StateCorrupt
@@ -75,8 +75,6 @@ def find_pauses(exchange: Exchange, block: BlockInput, executes: Executes) -> tu
 
     Errors: `StateCorrupt` if no pause helps, as when the accounting itself fails.
     """
-    if PausesByCause not in _features(exchange, block):
-        return _search(exchange, block, executes, possible_pauses(exchange, block))
     while not executes(block):
         failing = _shortest_failing(exchange, block, executes)
         candidates = (*_suspects(exchange, failing, executes), *possible_pauses(exchange, failing))
@@ -184,7 +182,7 @@ def _needed(
 
 def possible_pauses(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
     """All that can be paused for this block, the least harmful first."""
-    features = _features(exchange, block)
+    features = list(exchange.context.features)
     # The newest first: a feature may fail by what an older one does, not the other way round.
     separate = [kind for kind in reversed(features) if _is_separate(kind)]
     single = [
@@ -206,12 +204,6 @@ def possible_pauses(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
     yield from map(action_pause, (*_ESSENTIAL, *get_args(Transaction)))
 
 
-def _features(exchange: Exchange, block: BlockInput) -> list[type[Feature]]:
-    """The features under a block's version, which the exchange may not have reached yet."""
-    kinds = (kind for rules in VERSIONS[: block.version] for kind in rules.features)
-    return [kind for kind in kinds if kind.is_in(exchange.genesis)]
-
-
 def _locking_pauses(features: Sequence[type[Feature]]) -> set[Pause]:
     """The pauses of exits, and of the features without which money stays locked."""
     exits = {action_pause(action) for kind in features for action in kind.exits}
@@ -231,7 +223,7 @@ def _is_separate(kind: type[Feature]) -> bool:
 
 def _of_owners(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
     """For each owner in the block: its actions, then its kinds of transactions and its requests."""
-    read = [_read(item, block.version) for item in _transactions(block)]
+    read = [item.admitted if isinstance(item, Void) else item for item in _transactions(block)]
     admitted = [item for item in read if isinstance(item, Admitted)]
     reported = [entry for _, observation in block.observations for entry in observation.entries]
     names = [
@@ -246,13 +238,6 @@ def _of_owners(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
     ]
     for name, address in names:
         yield Pause("action", name, owner=_owner_of(exchange, address))
-
-
-def _read(item: Admitted | Refused, version: int) -> Admitted | Refused:
-    """As much as is known of a transaction under a version, even if it is void."""
-    if not isinstance(item, Void):
-        return item
-    return item.opened if item.opened is not None and version < item.version else item.admitted
 
 
 def _owner_of(exchange: Exchange, address: bytes) -> bytes:

@@ -21,7 +21,6 @@ from outcry.exchange.core_state import (
     TIME,
     accounts_record,
     books_record,
-    restore_accounts,
     restore_books,
 )
 from outcry.exchange.exchange import Exchange
@@ -38,7 +37,15 @@ Buffers: TypeAlias = Mapping[str, Sequence[Buffer]]
 """The buffers of features, by the name of each one's `local_form`."""
 NO_BUFFERS: Final[Buffers] = {}
 
-_DAMAGED = (LookupError, TypeError, ValueError, AttributeError, ArithmeticError, AssertionError)
+DAMAGED: Final = (
+    LookupError,
+    TypeError,
+    ValueError,
+    AttributeError,
+    ArithmeticError,
+    AssertionError,
+)
+"""What restoring raises if records are well-formed, but do not fit each other."""
 
 
 def take(exchange: Exchange) -> bytes:
@@ -109,15 +116,13 @@ def restored(
 
     Errors: `SnapshotUnreadable` for anything else.
     """
-    exchange = Exchange(genesis, network, validators, vault, new_buffer, contracts, version=1)
-    exchange.context.attachments = attachments or {}
     try:
         time, accounts = TIME.unpack(kept), ACCOUNTS.unpack(kept)
         books = BOOKS.unpack(kept)
         if time is None or accounts is None or books is None:
             raise Unreadable("it lacks the accounts, the books, or the time")
-        restore_accounts(exchange.accounts, accounts)
-        exchange.upgrade_to(time.version)  # whose features find the accounts that they have opened
+        exchange = Exchange(genesis, network, validators, vault, new_buffer, contracts, accounts)
+        exchange.context.attachments = attachments or {}
         _restore_features([one for one in exchange.features if one.defines_markets], kept, buffers)
         exchange.begin_again(time)
         restore_books(exchange.context, books)
@@ -127,7 +132,7 @@ def restored(
         is_whole = exchange.complete()
     except Unreadable as error:
         raise SnapshotUnreadable(str(error)) from None
-    except _DAMAGED as error:
+    except DAMAGED as error:
         raise SnapshotUnreadable(f"its parts do not fit each other: {error!r}"[:300]) from None
     if not is_whole:
         raise SnapshotUnreadable("the snapshot's accounts do not match its state root")

@@ -1,6 +1,6 @@
 """The mark of a fix in the 32 bytes that name a version of the protocol.
 
-A fix starts without the usual notice. The mark is part of the name that validators announce, so a
+A fix starts after one epoch of notice. The mark is part of the name that validators announce, so a
 node finds the first epoch of a fix even if its program does not know the rules, and stops in time.
 """
 

@@ -14,7 +14,6 @@ from outcry.primitives import codec
 from outcry.primitives.codec import Malformed, Oversized, Record, Unsigned
 
 PRICES_ITEMS_MAX: Final = 128  # in one report; with more it says nothing
-LEGACY_PRICES_ITEMS_MAX: Final = 64  # the same limit before version 9
 REPORT_BYTES_MAX: Final = 4_096  # a larger report says nothing
 _TAG: Final = "outcry/prices/1"
 
@@ -45,12 +44,11 @@ def is_price_report(answer: bytes) -> bool:
     return answer.startswith(_HEAD)
 
 
-def decode_prices(answer: bytes, *, is_legacy: bool = False) -> list[Price]:
-    """Those in a report; none for anything else. `is_legacy` holds before version 9."""
+def decode_prices(answer: bytes) -> list[Price]:
+    """Those in a report; none for anything else."""
     if not is_price_report(answer):
         return []
     try:
-        prices = codec.decode(PriceReport, answer, bytes_max=REPORT_BYTES_MAX).prices
+        return codec.decode(PriceReport, answer, bytes_max=REPORT_BYTES_MAX).prices
     except (Malformed, Oversized):
         return []
-    return [] if is_legacy and len(prices) > LEGACY_PRICES_ITEMS_MAX else prices

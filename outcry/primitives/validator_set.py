@@ -17,7 +17,6 @@ import msgspec
 from outcry.primitives import codec
 from outcry.primitives.codec import Bytes20, Bytes32, Bytes64, Malformed, Record, Unsigned
 from outcry.primitives.hashing import digest
-from outcry.primitives.protocol_versions import BALLOTS_VERSION, RESPONSIVE_VERSION
 from outcry.primitives.statement import statement
 
 VALIDATORS_ITEMS_MAX = 64  # votes are broadcast; more would not scale: ValueError
@@ -80,12 +79,12 @@ class ValidatorSet(Record):
 
     @property
     def is_responsive(self) -> bool:
-        """Whether it was elected under `RESPONSIVE_VERSION` or a later one; see `seed_under`."""
+        """Whether it was elected under version 8 of the protocol, or a later one."""
         return self.seed.startswith(RESPONSIVE_MARK)
 
     @property
     def is_by_ballots(self) -> bool:
-        """Whether it was elected under `BALLOTS_VERSION` or a later one; see `seed_under`."""
+        """Whether it was elected under version 9 or a later one; see `marked_seed`."""
         return self.seed.startswith(BALLOTS_MARK)
 
     def epoch_ms(self, genesis_ms: int) -> int:
@@ -117,17 +116,20 @@ class ValidatorSet(Record):
         return ValidatorSet(epoch, self.members, self.seed, self.since)
 
 
-def seed_under(version: int, beacon: bytes = bytes(32), epoch_ms: int = 0) -> bytes:
-    """The seed of a set that is elected under this version of the protocol.
+def marked_seed(beacon: bytes = bytes(32), epoch_ms: int = 0) -> bytes:
+    """The seed of a set that is elected now.
 
-    Only execution knows the version, and the agreement never waits for it. So the seed has a mark,
-    from which all nodes know an epoch's rules and limits before its first block, and its length if
-    a proposal has set that to `epoch_ms`.
+    The agreement never waits for execution. So the seed has a mark, from which all nodes know an
+    epoch's limits before its first block, and its length if a proposal has set that to `epoch_ms`.
     """
-    mark = RESPONSIVE_MARK if version >= RESPONSIVE_VERSION else b""
-    if version >= BALLOTS_VERSION:
-        mark = BALLOTS_MARK + epoch_ms.to_bytes(_LENGTH_BYTES, "big")
+    mark = BALLOTS_MARK + epoch_ms.to_bytes(_LENGTH_BYTES, "big")
     return mark + beacon[len(mark) :]
+
+
+def genesis_seed(version: int) -> bytes:
+    """The seed of the first set of a network that began with this version of the protocol."""
+    marks = {8: RESPONSIVE_MARK} | dict.fromkeys(range(1, 8), b"")
+    return marks[version].ljust(32, b"\0") if version in marks else marked_seed()
 
 
 def decode_validator_set(wire: bytes) -> ValidatorSet:

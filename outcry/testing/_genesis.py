@@ -14,7 +14,6 @@ from outcry.devnet.layout import Layout
 from outcry.devnet.markets import read_markets
 from outcry.devnet.plan import DAY_S, Plan
 from outcry.devnet.steering import hold_first_prices
-from outcry.exchange.protocol import NEWEST
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.testing._node import LocalNode, LocalNodeMisused
 
@@ -26,7 +25,6 @@ def local_node(
     folder: Path | str | None = None,
     *,
     markets: Sequence[str] = (),
-    version: int = NEWEST,
     vault: bool = False,
     realtime: bool = False,
     proven: bool = False,
@@ -35,7 +33,7 @@ def local_node(
 
     The network has the same tokens and rules as `outcry devnet up`. Its files go in `folder`, which
     must be empty and defaults to a temporary folder. `markets` lists additional spot markets in the
-    format of `--market`, and `version` selects the protocol version.
+    format of `--market`.
 
     Set `vault` to also run the embedded EVM chain, and `realtime` to make the clock follow the
     system clock. `proven` implies both, and adds a proven market.
@@ -46,13 +44,9 @@ def local_node(
         raise LocalNodeMisused(f"markets is a list; write markets=[{markets!r}]")
     if not all(isinstance(one, bool) for one in (vault, realtime, proven)):
         raise LocalNodeMisused("vault, realtime and proven are switches; give True or False")
-    if proven and version != NEWEST:
-        raise LocalNodeMisused("a proven market needs the newest protocol; leave out version")
     realtime = realtime or proven  # traders wait for a signed root, which takes further blocks
     folder = None if folder is None else Path(folder)
-    plan = Plan(
-        1, traders=0, epoch_ms=DAY_S * 1_000, markets=read_markets(markets), version=version
-    )
+    plan = Plan(1, traders=0, epoch_ms=DAY_S * 1_000, markets=read_markets(markets))
     if folder is not None and folder.exists() and any(folder.iterdir()):
         raise LocalNodeMisused(f"{folder} is not empty; name another folder, or none")
     with ExitStack() as stack:

@@ -11,12 +11,12 @@ if TYPE_CHECKING:
     from outcry.testing import LocalNode
 
 LOG_LINES_MAX = 20  # of the node's log, in the report of a failure
-OPTIONS = ("markets", "version", "vault", "realtime", "proven")
+OPTIONS = ("markets", "vault", "realtime", "proven")
 _NODE = pytest.StashKey["LocalNode"]()
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    options = "markets=(), version=NEWEST, vault=False, realtime=False, proven=False"
+    options = "markets=(), vault=False, realtime=False, proven=False"
     config.addinivalue_line("markers", f"outcry({options}): options of the fixture outcry_node")
 
 

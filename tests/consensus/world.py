@@ -9,14 +9,13 @@ from outcry import consensus
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.hashing import digest
 from outcry.primitives.ipfs.cid import cid_of
-from outcry.primitives.protocol_versions import PROTOCOL_VERSION
-from outcry.primitives.validator_set import seed_under
+from outcry.primitives.validator_set import marked_seed
 
 NETWORK = b"\x07" * 32
 GENESIS_CID = cid_of(b"genesis")
 START_MS = 1_000_000
 ASK_MS = 20
-SET_SEED = seed_under(PROTOCOL_VERSION)
+SET_SEED = marked_seed()
 
 
 def committee_of(count, powers=None, schedule=None, mark=SET_SEED):

@@ -1,7 +1,6 @@
-"""A copy of this package that knows one more version of the protocol: the release after this one.
+"""A copy of this package with the next version of the protocol: the release after this one.
 
-package = newer_release(tmp_path)
-command = in_package(package)           # what stands in front of a node's command line
+command = newer_release(tmp_path)       # what stands in front of a node's command line
 sign_envelope(..., [Greet("hello")])    # what only the new version knows
 """
 
@@ -9,19 +8,17 @@ import shutil
 import sys
 from pathlib import Path
 
-from outcry.exchange.protocol import NEWEST
+from outcry.exchange.protocol import RULES
+from outcry.node.upgrade.predecessor import FOLDER_VARIABLE
 from outcry.primitives.codec import Record
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 
 ROOT = Path(__file__).resolve().parents[2]
-FOLLOWING = NEWEST + 1
+FOLLOWING = PROTOCOL_VERSION + 1
 """The version that the newer release brings."""
 
 TAG = 9_999  # of an action that no release will have
-RULES = f'''"""The version after the newest one: people can greet."""
-
-from outcry.exchange.feature import Feature
-from outcry.exchange.orders.action_context import ActionContext
-from outcry.exchange.protocol.rules import Rules
+GREETINGS = f"""
 from outcry.exchange.types.actions import Action
 
 
@@ -32,17 +29,12 @@ class Greet(Action, tag={TAG}):
 class Greetings(Feature):
     actions = (Greet,)
 
-    def act(self, request: ActionContext) -> None:
-        """Nothing comes of it."""
+    def act(self, request):
+        pass
 
 
-RULES = Rules({FOLLOWING}, "people can greet", (Greetings,))
-'''
-REGISTERED = """
-from outcry.exchange.protocol import version_of_tests
-
-VERSIONS = (*VERSIONS, version_of_tests.RULES)
-"""
+_PLACED += (Greetings,)
+FEATURES:"""
 
 
 class Greet(Record, tag=TAG):
@@ -51,15 +43,22 @@ class Greet(Record, tag=TAG):
     words: str
 
 
-def newer_release(folder: Path) -> Path:
-    """A folder with the package `outcry` of that release."""
-    package = folder / "newer"
-    shutil.copytree(ROOT / "outcry", package / "outcry")  # with its bytecode: nodes start sooner
-    protocol = package / "outcry" / "exchange" / "protocol"
-    (protocol / "version_of_tests.py").write_text(RULES)
-    listed, derived = (protocol / "__init__.py").read_text().split("\nNEWEST:")
-    (protocol / "__init__.py").write_text(f"{listed}{REGISTERED}\nNEWEST:{derived}")
-    return package
+def newer_release(folder: Path) -> list[str]:
+    """Make that release by the steps in docs/internals/upgrades.md; this one is its predecessor."""
+    package, predecessor = folder / "newer" / "outcry", folder / "predecessor"
+    shutil.copytree(ROOT / "outcry", package)  # with its bytecode: nodes start sooner
+    for file, old, new in (
+        ("primitives/protocol_versions.py", f"= {PROTOCOL_VERSION}\n", f"= {FOLLOWING}\n"),
+        ("node/upgrade/versions.py", "\n)\nKNOWN", f'\n    "{RULES.hex()}",\n)\nKNOWN'),
+        ("exchange/protocol.py", "\nFEATURES:", GREETINGS),
+    ):
+        source = (package / file).read_text()
+        assert source.count(old) == 1
+        (package / file).write_text(source.replace(old, new))
+    predecessor.mkdir()
+    (predecessor / ".venv").symlink_to(sys.prefix)
+    (predecessor / "complete").touch()
+    return [*in_package(package.parent), f"{FOLDER_VARIABLE}={predecessor}"]
 
 
 def in_package(package: Path) -> list[str]:

@@ -18,7 +18,7 @@ from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.orders import parents
 from outcry.exchange.orders.expiry import Expiries
 from outcry.exchange.orders.triggers import Triggers
-from outcry.exchange.protocol import VERSIONS
+from outcry.exchange.protocol import FEATURES
 from outcry.exchange.recovery import OWNER_PAUSES_MAX
 from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import (
@@ -370,13 +370,7 @@ def test_withdrawals_reach_the_vault_while_the_inbox_is_paused(monkeypatch):
         assert len(result.rollup.withdrawals) == 1
 
 
-SCHEDULED_WORK = [
-    (kind, hook)
-    for rules in VERSIONS
-    for kind in rules.features
-    for hook in SCHEDULED
-    if has_hook(kind, hook)
-]
+SCHEDULED_WORK = [(kind, hook) for kind in FEATURES for hook in SCHEDULED if has_hook(kind, hook)]
 
 
 @pytest.mark.parametrize(("kind", "hook"), [*SCHEDULED_WORK, (Triggers, "look")])

@@ -9,7 +9,7 @@ import pytest
 
 from outcry import features
 from outcry.exchange.feature import Feature
-from outcry.exchange.protocol import FEATURE_OF, VERSIONS
+from outcry.exchange.protocol import FEATURE_OF, FEATURES
 from outcry.exchange.types.events import AccountEvent, Event
 from outcry.features.parts import declaration
 from outcry.features.parts.rules import RulesPart
@@ -34,7 +34,7 @@ def test_all_that_a_feature_declares_can_be_loaded(name):
 
 
 def test_each_class_of_a_feature_in_the_exchange_is_declared_by_that_feature():
-    kinds = [kind for rules in VERSIONS for kind in rules.features]
+    kinds = FEATURES
     for name, part in RulesPart.declared().items():
         own = [kind for kind in kinds if kind.__module__.startswith(f"outcry.features.{name}.")]
         assert list(part.classes()) == own

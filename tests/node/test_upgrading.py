@@ -5,12 +5,11 @@ from types import SimpleNamespace
 import pytest
 from structlog.testing import capture_logs
 
-from outcry.cli.doctor.checks import check_protocol
+from outcry.cli.doctor.upgrade_checks import check_protocol
 from outcry.cli.main import exit_code
 from outcry.consensus import Committee, Validator
 from outcry.consensus.announcement import Announcement, Start
 from outcry.consensus.upgrades import Upgrades, first_record
-from outcry.exchange.protocol import NEWEST, VERSIONS
 from outcry.node import __main__ as process
 from outcry.node.config import load_config
 from outcry.node.exits import Exit
@@ -18,8 +17,9 @@ from outcry.node.faults import VersionUnknown
 from outcry.node.genesis.document import save_genesis
 from outcry.node.keys import create_keys
 from outcry.node.opening import open_node
-from outcry.node.upgrade import versions as upgrading
+from outcry.node.upgrade import versions
 from outcry.primitives import codec
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.storage import Index
 from tests.node.alone import CONFIG, genesis_of
 
@@ -46,38 +46,33 @@ def index(tmp_path):
 
 
 def test_this_program_knows_all_its_versions():
-    assert upgrading.newest_of(upgrading.KNOWN) == NEWEST
-    assert [rules.digest for rules in VERSIONS[1:]] == list(upgrading.KNOWN)
+    assert versions.newest_of(versions.KNOWN) == PROTOCOL_VERSION
 
 
-def test_a_program_stops_with_the_first_epoch_that_it_does_not_know(upgrades):
-    upgrading.check_known(upgrades, [])
-    upgrades.see(SimpleNamespace(epoch=3, links=[]))
-    upgrading.check_known(upgrades, [TWO])
+def test_a_program_stops_before_the_first_epoch_that_it_does_not_know(upgrades):
+    versions.check_known(upgrades, [], 2)
+    versions.check_known(upgrades, [TWO], 3)
     with pytest.raises(VersionUnknown, match=r"version 2 .* up to 1; install") as caught:
-        upgrading.check_known(upgrades, [])
+        versions.check_known(upgrades, [], 3)
     assert exit_code(caught.value) == Exit.OUTDATED
     with pytest.raises(VersionUnknown, match=r"version 2 .* other rules .*; run the release"):
-        upgrading.check_known(upgrades, [THREE, TWO])
+        versions.check_known(upgrades, [THREE, TWO], 3)
 
 
 def test_a_node_that_starts_again_knows_what_was_certain(upgrades, index):
     begun = Upgrades(first_record(Committee(NETWORK, 1, [Validator(b"k" * 32, 5)]), 1))
-    assert (upgrading.stored_starts(index), upgrading.unknown_from(index, begun, [])) == ([], None)
-    assert upgrading.unknown_from(index, upgrades, [TWO]) == 4, (
-        "its state may know more than the index"
-    )
-    index.record_marks([upgrading.starts_mark(upgrades)])
-    assert upgrading.stored_starts(index) == list(upgrades.starts)
-    assert upgrading.unknown_from(index, begun, []) == 3
-    assert upgrading.unknown_from(index, begun, [TWO, THREE]) is None
+    starts = [Start(TWO, 3), Start(THREE, 4)]
+    assert versions.certain_starts(index, begun) == []
+    assert versions.certain_starts(index, upgrades) == starts, "its state knows more than the index"
+    index.record_marks([versions.starts_mark(upgrades)])
+    assert versions.certain_starts(index, begun) == starts
 
 
 @pytest.mark.parametrize(
     ("rules", "version", "words"),
     [
-        ([*upgrading.KNOWN[:-1], TWO], NEWEST, "create it again"),
-        ([*upgrading.KNOWN, TWO], NEWEST + 1, "install a"),
+        ([*versions.KNOWN[:-1], TWO], PROTOCOL_VERSION, "create it again"),
+        ([*versions.KNOWN, TWO], PROTOCOL_VERSION + 1, "install a"),
     ],
     ids=["other rules", "newer version"],
 )
@@ -89,7 +84,7 @@ async def test_a_node_that_starts_silent_says_why_before_any_block(tmp_path, rul
     config = load_config(tmp_path / "node.toml")
     async with open_node(config, keys) as node:
         starts = [Start(item, 0) for item in rules]
-        node.index.record_marks([(upgrading.STARTS_MARK, codec.encode(starts))])
+        node.index.record_marks([(versions.STARTS_MARK, codec.encode(starts))])
     with capture_logs() as logs:
         async with open_node(config, keys) as node:
             assert node.agreement.batches.unknown_from == 0
@@ -101,7 +96,7 @@ async def test_a_node_that_starts_silent_says_why_before_any_block(tmp_path, rul
 
 
 def test_statistics_say_what_comes_and_when_this_program_stops(upgrades):
-    told = upgrading.statistics_of(upgrades, [TWO])
+    told = versions.statistics_of(upgrades, [TWO])
     assert (told.version, told.newest_known) == (1, 2)
     assert (told.following, told.following_epoch, told.announced_ppm) == (2, 3, 1_000_000)
     assert told.stops_before_epoch == 4

@@ -10,7 +10,7 @@ import re
 import sys
 from pathlib import Path
 
-from outcry.exchange.protocol import VERSIONS
+from outcry.node.upgrade.versions import KNOWN
 
 DECLARED = re.compile(r"^export (?:async |abstract )?(\w+)\*? (\w+)", re.MULTILINE)
 LISTED = re.compile(r"^export (type )?\{([^}]*)\}", re.MULTILINE)
@@ -22,7 +22,7 @@ def protocol(root: Path) -> dict[str, dict[str, list[str]]]:
     package = root / "web" / "protocol"
     entries = json.loads((package / "package.json").read_text())["exports"]
     return {
-        "versions": {str(rules.number): [rules.digest.hex()] for rules in VERSIONS[1:]},
+        "versions": {str(number): [rules.hex()] for number, rules in enumerate(KNOWN, 2)},
         "exports": {entry: sorted(exports(package / file)) for entry, file in entries.items()},
     }
 

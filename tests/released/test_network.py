@@ -17,22 +17,15 @@ from outcry.devnet.cluster import Cluster
 from outcry.devnet.layout import Layout
 from outcry.devnet.plan import Plan
 from outcry.devnet.proven.opening import ProvenPlan, deploy_proven, open_proven
-from outcry.exchange.protocol import NEWEST
 from outcry.features.notes.client import cache
 from outcry.features.staking.types.queries import STAKES, STAKING
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from tests.devnet.faults.test_recovery import take_out
 from tests.devnet.scenarios import together, until
 from tests.features.proven.network.rig import trade_finally
 from tests.released.check import facts, lost, stored_facts
 from tests.released.people import belongings
-from tests.released.stored_network import (
-    FIRST_RELEASE,
-    HERE,
-    RELEASES,
-    StoredNetwork,
-    newest_version,
-    unpack,
-)
+from tests.released.stored_network import FIRST_RELEASE, HERE, RELEASES, StoredNetwork, unpack
 from tests.sizes import sized
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -41,7 +34,7 @@ LEGACY_SEATS = 32
 MARKET = "XOM-USD"
 PRICES = {"1b100bd": Decimal("1.047")}  # between the bid and the ask of a stored pool
 # These networks need several epochs to reach the newest version, one for each.
-OLDER = [release for release in RELEASES if newest_version(release) < NEWEST - 1]
+OLDER = [release for release in RELEASES if release != RELEASES[-1]]
 
 
 def outcry(*words: str | Path) -> None:
@@ -85,11 +78,10 @@ async def place_an_order(stored: StoredNetwork, node: dict[str, Any]) -> None:
 
 
 async def reach_the_newest_version(node: dict[str, Any]) -> None:
-    """Wait for each upgrade, and check that the first count of ballots keeps all validators."""
+    """Check that the counts of ballots keep all validators."""
     async with Viewer.connect(node["api"]) as viewer:
         before = (await viewer.validators()).in_force
-        for version in range(2, NEWEST + 1):
-            await until(viewer.status, lambda found, due=version: found.protocol.version >= due)
+        assert (await viewer.status()).protocol.version == PROTOCOL_VERSION
         after = await until(viewer.validators, lambda found: found.following is not None)
         assert seats(after.in_force) == seats(before)
         assert all(one.power_next for one in after.in_force)

@@ -20,8 +20,7 @@ from outcry.consensus.participation import POWER_TOTAL, Candidate, Rules, Witnes
 from outcry.consensus.report import ReportLink
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.primitives.ipfs.cid import cid_of
-from outcry.primitives.protocol_versions import PROTOCOL_VERSION
-from outcry.primitives.validator_set import seed_under
+from outcry.primitives.validator_set import marked_seed
 
 EPOCH_BLOCKS = 10_000
 RECOMPUTATION_SECONDS_MAX = 1.0
@@ -54,7 +53,7 @@ def measure_recomputation(blocks: int = EPOCH_BLOCKS) -> Recomputation:
         Member(_operator(place), place, _key(place), POWER_TOTAL // SEATS, 0, b"")
         for place in range(SEATS)
     ]
-    in_force = ValidatorSet(1, members, seed_under(PROTOCOL_VERSION))
+    in_force = ValidatorSet(1, members, marked_seed())
     candidates = [
         Candidate(_operator(number), _key(number), _STAKE + number, False, False, b"")
         for number in range(REGISTRATIONS_ITEMS_MAX)

@@ -93,7 +93,7 @@ class SetLies:
         found = self._random.choice(self._changes)
         if self._random.random() < 0.3:
             shifted = found.following()
-            shifted.members.pop(self._random.randrange(len(shifted.members, shifted.seed)))
+            shifted.members.pop(self._random.randrange(len(shifted.members)))
             if shifted.members:
                 wire = codec.encode(ValidatorSet(block.epoch + 1, shifted.members, shifted.seed))
                 found = msgspec.structs.replace(found, epoch=block.epoch, members=wire)

@@ -14,8 +14,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 
 from outcry.consensus import Member, Signer, ValidatorSet
-from outcry.primitives.protocol_versions import PROTOCOL_VERSION
-from outcry.primitives.validator_set import seed_under
+from outcry.primitives.validator_set import marked_seed
 
 MEMBERS_MIN = 4
 POWER_MIN_UNITS, POWER_MAX_UNITS = 60, 108  # the largest ratio of two powers is 1.8
@@ -62,7 +61,7 @@ class SetPlan:
                 for node, power in enumerate(self.row(epoch))
                 if power
             ],
-            seed_under(PROTOCOL_VERSION),
+            marked_seed(),
         )
 
     def _since(self, node: int) -> int:

@@ -10,9 +10,9 @@ from functools import partial
 import msgspec
 
 from outcry.exchange import Admitted, SealedEnvelope, screen
-from outcry.exchange.protocol import NEWEST
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.faults import RemoteFault
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.primitives.runtime.worker import Handler, work
 from outcry.primitives.sealing import SecretCache
 
@@ -29,7 +29,7 @@ class Setup(msgspec.Struct, frozen=True):
 
 def _prepare(message: bytes) -> Handler | None:
     setup = msgspec.msgpack.decode(message, type=Setup)
-    if setup.version != NEWEST:  # another release was installed while the node runs
+    if setup.version != PROTOCOL_VERSION:  # another release was installed while the node runs
         return None
     secrets = SecretCache(setup.private) if setup.private else None
     return partial(_finding, domain=Domain(setup.chain_id, setup.network), secrets=secrets)

@@ -12,10 +12,10 @@ from contextlib import asynccontextmanager
 
 import trio
 
-from outcry.exchange.protocol import NEWEST
 from outcry.node.orders.admission.worker import Setup
 from outcry.node.worker_pool import Job, WorkerPool
 from outcry.primitives.evm.eip712 import Domain
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 
 TURN_ITEMS_MAX = 64  # envelopes for one worker at a time; more are shared with the others, or wait
 ADMISSION = Job("outcry.node.orders.admission.worker", "envelopes", TURN_ITEMS_MAX)
@@ -46,7 +46,7 @@ async def open_workers(count: int, domain: Domain, private: bytes) -> AsyncItera
 
     `private` is the node's X25519 sealing key, `b""` if it opens no boxes.
     """
-    workers, setup = Workers(), Setup(NEWEST, domain.chain_id, domain.network, private)
+    workers, setup = Workers(), Setup(PROTOCOL_VERSION, domain.chain_id, domain.network, private)
     async with trio.open_nursery() as nursery:
         for _ in range(count):
             nursery.start_soon(workers.keep_one, setup)

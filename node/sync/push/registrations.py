@@ -3,7 +3,6 @@
 from outcry.exchange import Exchange
 from outcry.node.agreement.interface import AgreementInterface
 from outcry.node.sync.push.tree import TreeNode
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 
 
 class Registrations:
@@ -17,10 +16,10 @@ class Registrations:
         self._operator = b""
         self._is_elected = False
 
-    def before_block(self, epoch: int, version: int) -> None:
-        """Report what is new. Earlier versions have no tree, because some of their nodes poll."""
+    def before_block(self, epoch: int) -> None:
+        """Report what is new."""
         staking = self._exchange.staking
-        if staking is None or version < BALLOTS_VERSION:
+        if staking is None:
             return
         if epoch != self._epoch:
             self._epoch, nodes = epoch, []

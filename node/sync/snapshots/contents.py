@@ -31,11 +31,12 @@ from outcry.node.execution.recorder import recorders
 from outcry.node.execution.state import State, read_state
 from outcry.node.faults import SnapshotInvalid
 from outcry.node.sync.snapshots.history import History
-from outcry.node.upgrade.versions import starts_mark
+from outcry.node.upgrade.versions import handover_mark, starts_mark
 from outcry.primitives import codec
 from outcry.primitives.codec import Malformed, Oversized
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.ipfs.dagcbor import Link
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.primitives.runtime.collector import quiet_collector
 from outcry.storage.file_buffer import FileBuffer
 
@@ -146,7 +147,13 @@ def install(
             transactions=history.transactions(),
             rollups=history.rollup_rows(),
             withdrawals=history.withdrawal_rows(),
-            marks=[*sets, *history.marks(), *trees, starts_mark(state.upgrades)],
+            marks=[
+                *sets,
+                *history.marks(),
+                *trees,
+                starts_mark(state.upgrades),
+                handover_mark(PROTOCOL_VERSION),
+            ],
         )
         for recorder in recorders():
             record = recorder.add_snapshot(record, exchange)

@@ -22,7 +22,7 @@ import trio
 from outcry.exchange.snapshots import buffers_of
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.execution.state import State, read_state, state_records
-from outcry.node.faults import SnapshotInvalid
+from outcry.node.faults import HandoverUnusable, SnapshotInvalid
 from outcry.node.sync.snapshots.maker import SnapshotMaker
 from outcry.primitives import codec
 from outcry.primitives.attachments import attach, detach
@@ -150,6 +150,17 @@ class LocalSnapshots:
             height=state.exchange.height,
             reason=f"it took more than {STOP_MS_MAX} ms, and the node is stopping",
         )
+
+    async def take_for_successor(self, state: State) -> None:
+        """Take the snapshot from which a later release goes on, however long that takes.
+
+        Errors: `HandoverUnusable`.
+        """
+        await self._maker.finish()  # an earlier one may have been begun
+        self._maker.niceness = 0
+        self._take(state)
+        if await self._maker.finish() is None:
+            raise HandoverUnusable
 
     def _take(self, state: State) -> None:
         height = state.exchange.height

@@ -28,7 +28,6 @@ from outcry.node.sync.wire import PROTOCOL_SETS, PROTOCOL_SNAPSHOTS
 from outcry.primitives import codec
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.faults import RemoteFault
-from outcry.primitives.protocol_versions import HOURLY_SNAPSHOTS_VERSION
 from outcry.primitives.validator_set import SET_CERTIFICATE_BYTES_MAX
 from outcry.storage import Index, Snapshot, SnapshotFolder
 
@@ -64,21 +63,19 @@ class SetWanted(Record):
 def is_due(state: State, epoch: int, epoch_ms: int) -> bool:
     """Whether a snapshot is taken before `epoch`; all validators come to the same.
 
-    The more there is in it, the more epochs go by, but from version 8 on at most an hour of them.
+    The more there is in it, the more epochs go by, but at most an hour of them.
     """
     held = state.exchange.statistics()
     records = held.accounts + held.open_orders + held.waiting_orders
     attached = sum(map(len, attachments_of(state.exchange).values()))
     epochs = 1 + records // RECORDS_PER_EPOCH + attached // ATTACHED_BYTES_PER_EPOCH
-    if state.upgrades.version >= HOURLY_SNAPSHOTS_VERSION:
-        epoch_ms = state.exchange.changed_epoch_ms or epoch_ms
-        epochs = min(epochs, max(1, SIGNED_INTERVAL_MS // epoch_ms))
-    return epoch % epochs == 0
+    epoch_ms = state.exchange.changed_epoch_ms or epoch_ms
+    return epoch % min(epochs, max(1, SIGNED_INTERVAL_MS // epoch_ms)) == 0
 
 
-def is_due_within(state: State, position: ReplicaPosition, block: Block) -> bool:
+def is_due_within(position: ReplicaPosition, block: Block) -> bool:
     """Whether a snapshot is taken at the position before a block, within a long epoch."""
-    return state.upgrades.version >= HOURLY_SNAPSHOTS_VERSION and begins_interval(
+    return begins_interval(
         position.began_ms, position.tip.time_ms, block.time_ms, SIGNED_INTERVAL_MS
     )
 
@@ -152,7 +149,7 @@ class Snapshots:
         block, position, start = commit.block, commit.position, self._replica.epoch_start
         if block.epoch != self._replica.committee.epoch:
             return
-        if position is not None and is_due_within(state(), position, block):
+        if position is not None and is_due_within(position, block):
             self._take(state(), Head(position.start, block.parent, block.height - 1), position)
         elif block.handover and start and is_due(state(), block.epoch, self._epoch_ms):
             # Every validator may have another proof that the epoch is over; this one all have.

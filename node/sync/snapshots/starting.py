@@ -26,7 +26,7 @@ def newest_state(folder: SnapshotFolder, index: Index, genesis: NetworkGenesis) 
     which the whole log would have to be read. Files that the state does not use are removed.
     Local snapshots that turn out to be unusable are removed, so that they displace no new ones.
     Errors: `StorageMismatch` when no snapshot is usable, and the index does not reach back to the
-        first block either.
+        first block either; `EarlierRules` if it does, but the network began with earlier rules.
     """
     local, files = local_folder(folder), page_files(folder.directory)
     snapshots = [*local, *folder]

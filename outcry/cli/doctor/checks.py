@@ -19,16 +19,13 @@ from outcry.answers.node import Status
 from outcry.cli.doctor.diagnosis import check_clock as diagnosed_clock
 from outcry.cli.doctor.diagnosis import diagnose, gas_findings, idle_stake_text
 from outcry.cli.doctor.findings import Finding, blamed, fail, ok, warn
-from outcry.consensus.upgrades import first_unknown
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.config import EMBEDDED, ApiSection, Config, split_listen
-from outcry.node.faults import OTHER_RULES_ADVICE
 from outcry.node.genesis.document import load_genesis
 from outcry.node.keys import NodeKeys, load_keys
 from outcry.node.opening import JOURNAL_BYTES_MAX, JOURNAL_NAME
 from outcry.node.settlement.gas_account import rollups_paid
 from outcry.node.signing.opening import paid_by, signer_of
-from outcry.node.upgrade.versions import KNOWN, newest_of, stored_starts
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.evm.endpoints import shown, without_secrets
 from outcry.primitives.evm.gas import PROBE_GAS_PRAGUE, probe
@@ -37,14 +34,8 @@ from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.primitives.signer import SignerAway
 from outcry.settlement import ChainFault, Web3Signer
-from outcry.storage import IndexView, JournalExported, inspect_journal
-from outcry.storage.faults import (
-    DaemonRefused,
-    DaemonUnusable,
-    JournalInUse,
-    QueriesBusy,
-    QueryTooSlow,
-)
+from outcry.storage import JournalExported, inspect_journal
+from outcry.storage.faults import DaemonRefused, DaemonUnusable, JournalInUse
 from outcry.storage.ipfs.daemon import IpfsDaemon
 
 CLOCK_SKEW_S_WARN = 2.0  # HTTP dates have a resolution of one second
@@ -191,32 +182,6 @@ def check_running(
     if status.idle_stake_ppm is not None:
         found.append(ok("stake", idle_stake_text(status.idle_stake_ppm)))
     return status, [ok("node", what), *found]
-
-
-def check_protocol(config: Config, genesis: NetworkGenesis | None) -> Iterator[Finding]:
-    """Whether this release supports all protocol versions that are certain to start by the stored
-    blocks; nothing if there are none."""
-    if genesis is None or not config.index_path.exists():
-        return
-    try:
-        with IndexView.open(config.index_path, genesis.network_id()) as view:
-            unknown = first_unknown(stored_starts(view), KNOWN)
-    except (LocalFault, QueriesBusy, QueryTooSlow) as fault:
-        yield blamed("protocol", fault)
-        return
-    newest = newest_of(KNOWN)
-    if unknown is None:
-        yield ok(
-            "protocol", f"this release supports all versions that are set to start, up to {newest}"
-        )
-        return
-    version, epoch = unknown
-    if version <= newest:
-        what = f"this release's rules for version {version} differ from the network's"
-        yield fail("protocol", what, OTHER_RULES_ADVICE)
-        return
-    what = f"version {version} starts with epoch {epoch}, this release supports only {newest}"
-    yield fail("protocol", what, "install a newer release, and start the node with it")
 
 
 def check_ports(config: Config, *, is_running: bool) -> Iterator[Finding]:

@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli.doctor.findings import COLOURS
-from outcry.cli.doctor.known_faults import check_stored_version
 from outcry.cli.option_groups import App
 from outcry.cli.options import JsonOption, endpoints, passphrase
 from outcry.cli.output import print_json, progress
@@ -97,6 +96,7 @@ def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
     from outcry.cli.doctor.database_checks import check_database
     from outcry.cli.doctor.findings import ok
     from outcry.cli.doctor.peer_checks import check_peers
+    from outcry.cli.doctor.upgrade_checks import check_protocol
     from outcry.cli.running import quiet_logs
     from outcry.node.config import load_config
     from outcry.node.directory import DIRECTORY_NAME, load_directory
@@ -108,8 +108,6 @@ def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
     keys, of_keystore = checks.check_keystore(config, genesis, given)
     in_use, of_journal = checks.check_journal(config, genesis, keys)
     running, of_running = checks.check_running(config, genesis)
-    if genesis is not None and running is None:
-        of_running += check_stored_version(config, genesis)
     of_chain = [*checks.check_chain(config, genesis, keys)]
     if running is not None and running.own is not None and not running.own.needs_gas:
         of_chain = [item for item in of_chain if item.check != "gas"]
@@ -131,7 +129,7 @@ def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
         *checks.check_web3signer(config),
         of_journal,
         *of_running,
-        *checks.check_protocol(config, genesis),
+        *check_protocol(config, genesis),
         *(finding for check in of_features for finding in check(config, genesis)),
         disk_checks.check_disk(config),
         *disk_checks.check_history(config, genesis),

@@ -11,7 +11,6 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from outcry.cli.doctor.findings import Finding, fail, warn
-from outcry.cli.doctor.known_faults import check_version
 from outcry.cli.output import instant
 from outcry.cli.scores import SCORE_PARTS, percent, ppm_percent
 from outcry.primitives.text.human_text import harmless
@@ -45,8 +44,9 @@ def diagnose(status: "Status") -> Iterator[Finding]:
     if status.protocol is not None and (epoch := status.protocol.stops_before_epoch):
         what = f"stops before epoch {epoch}: it does not support the rules that start then"
         yield fail("release", what, "install a newer release, and start the node with it")
-    if (protocol := status.protocol) is not None:
-        yield from check_version(protocol.version, is_reported=bool(protocol.known_faults))
+    if status.protocol is not None and status.protocol.known_faults:  # the predecessor says so
+        what = f"reports that version {status.protocol.version} of the protocol is UNSAFE"
+        yield warn("security", what, "do not deposit or trade until it has upgraded")
     if status.evm.stopped:
         what = "the vault has stopped for good: later trades do not count"
         yield fail("vault", what, "outcry exit")

@@ -111,7 +111,6 @@ def check(
     """
     from outcry.cli.doctor.commands import report
     from outcry.cli.doctor.fee_checks import check_fees
-    from outcry.cli.doctor.known_faults import check_first_version
     from outcry.cli.doctor.vault_checks import check_founders, check_vault
     from outcry.cli.running import quiet_logs
     from outcry.node.genesis.document import load_genesis
@@ -121,7 +120,6 @@ def check(
     with progress("checking"):
         findings = [
             *check_founders(found),
-            check_first_version(found),
             *check_fees(found),
             *check_vault(found, chain_endpoints(rpc)),
         ]

@@ -36,7 +36,12 @@ def run_node(
     from outcry.node.exits import STAYS_DOWN, run_to_end
     from outcry.node.process import run_node as run
 
-    ended = run_to_end(lambda: run(config), lambda fault: typer.echo(explain(fault), err=True))
+    arguments = ["-m", "outcry.cli.main", "node", "run", "--config", str(config)]
+    if stay_down:
+        arguments.append("--stay-down")
+    ended = run_to_end(
+        lambda: run(config, arguments), lambda fault: typer.echo(explain(fault), err=True)
+    )
     if stay_down and ended in STAYS_DOWN:
         typer.echo(f"exit code 0 in place of {ended}: a restart would not help", err=True)
         raise typer.Exit

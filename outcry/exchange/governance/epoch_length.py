@@ -1,7 +1,7 @@
 """The length of epochs as a parameter.
 
 The agreement never waits for execution. So a node writes the value into the next set that it
-computes (`primitives.validator_set.seed_under`), and it holds from that set's epoch on.
+computes (`primitives.validator_set.marked_seed`), and it holds from that set's epoch on.
 """
 
 from collections.abc import Iterator

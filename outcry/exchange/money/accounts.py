@@ -362,10 +362,7 @@ def _check_restricted(key: TradingKey | None, request: Authorization) -> None:
 
 
 class Accounts:
-    """All accounts, by address and by index.
-
-    If it `stores_unused_wallets`, a snapshot has an entry for each account and token.
-    """
+    """All accounts, by address and by index."""
 
     def __init__(
         self, network: bytes, tokens: int, fee_account: bytes, has_stakes: bool = False
@@ -374,7 +371,6 @@ class Accounts:
         self._has_stakes = has_stakes
         self._tokens = tokens
         self.token_ids = TokenIds(tokens)
-        self.stores_unused_wallets = True
         self._by_address: dict[bytes, Account] = {}
         self.by_index: list[Account] = []
         self.fees = self.open(fee_account)

@@ -19,7 +19,6 @@ from outcry.exchange.types.actions import SWITCH_MS_MAX, CancelAfter
 from outcry.exchange.types.events import SwitchSet, SwitchWorked
 from outcry.exchange.types.faults import SwitchTooShort
 from outcry.primitives.codec import Bytes32, Record, Unsigned
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.primitives.sections import Form
 
 SWITCH_MS_MIN = 5_000  # less, unless it is 0, is refused with E241: a few blocks are no silence
@@ -92,9 +91,7 @@ class Switches(Feature):
             context.engine.emit(SwitchWorked(account.address))
             request = ActionContext(account, CancelAfter(0), self._sources.pop(index), 0)
             commitments.cancel_everywhere(request)
-            if context.version >= BALLOTS_VERSION:  # only the meter knows of features' own orders
-                cost = max(cost, context.engine.meter.work - work)
-            left -= cost
+            left -= max(cost, context.engine.meter.work - work)  # the meter sees features' orders
             if left <= 0:
                 return
 

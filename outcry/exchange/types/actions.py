@@ -8,12 +8,7 @@ from typing import Annotated, ClassVar
 
 import msgspec
 
-from outcry.exchange.types.genesis import (
-    MARKETS_ITEMS_MAX,
-    TOKENS_ITEMS_MAX,
-    VAULT_TOKENS_MAX,
-    Units,
-)
+from outcry.exchange.types.genesis import TOKENS_ITEMS_MAX, VAULT_TOKENS_MAX, Units
 from outcry.exchange.types.scopes import Scope
 from outcry.exchange.types.subaccounts import AccountNumber
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
@@ -63,10 +58,6 @@ class Action(Record):
 
     def prove(self, account: bytes, network: bytes) -> None:
         """Check what takes long and depends on no state, before a place is given."""
-
-    def version_needed(self) -> int:
-        """The first version of the protocol that allows its values, if one has raised a limit."""
-        return 1
 
     def only_releases(self) -> bool:
         """Whether it only frees its account's reserved money, and so may go on during a pause."""
@@ -445,16 +436,3 @@ def market_of(action: Action) -> int | None:
     """The market that an action names, itself or by its order; None if it names none."""
     order = getattr(action, "order", None) or getattr(action, "entry", None)
     return market_of(order) if isinstance(order, Action) else getattr(action, "market", None)
-
-
-def needs_wide_markets(action: Action) -> bool:
-    """Whether it names a market that no genesis can have: the first version of the protocol took
-    such an action for malformed."""
-    if type(action) is Place:
-        return action.market >= MARKETS_ITEMS_MAX
-    named = getattr(action, "market", None)
-    inner = [getattr(action, name, None) for name in ("order", "entry")]
-    inner += getattr(action, "exits", ())
-    return (named is not None and named >= MARKETS_ITEMS_MAX) or any(
-        needs_wide_markets(item) for item in inner if isinstance(item, Action)
-    )

@@ -16,7 +16,6 @@ from outcry.exchange.types.reports import ValidatorReport
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX, entry_accumulator
 from outcry.primitives.prices import Price
-from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 
 ENTRIES_PER_OBSERVATION_ITEMS_MAX = 64  # more: reported with the next link
 OPERATOR_BYTES_MAX = 20  # a place names its operator, or nobody
@@ -173,13 +172,13 @@ class BlockInput:
     transactions  in sequence
     observations  (validator index, what it reported) in the order of the block's links
     epoch         in the first block of an epoch but the first, where there is staking
-    version       of the protocol, by which the block is executed; see `exchange.protocol`
-    prices        in the order of the block's links; a version without an oracle ignores them
+    prices        in the order of the block's links; a network without an oracle ignores them
     proofs        verdicts that were made beforehand, by name; see `features.notes.rules.proofs`
     pauses        that begin with it, because it fails without them; see `exchange.recovery`
     reports       (validator index, its report to a feature) in the order of the links
     carried       only in a trial of the recovery: the part of the carry-over that is kept
     clocks        (validator index, the time in its link) in the order of the links
+    is_upgrade    it is the first under a new version of the protocol, which ends all pauses
     """
 
     height: int
@@ -187,13 +186,13 @@ class BlockInput:
     transactions: tuple[Admitted | Refused, ...]
     observations: tuple[tuple[int, Observation], ...] = ()
     epoch: EpochInput | None = None
-    version: int = PROTOCOL_VERSION
     prices: tuple[Reported, ...] = ()
     proofs: Mapping[bytes, bool] = field(default_factory=dict, compare=False)
     pauses: tuple[Pause, ...] = ()
     reports: tuple[tuple[int, ValidatorReport], ...] = ()
     carried: tuple[Admitted, ...] | None = None
     clocks: tuple[tuple[int, int], ...] = ()
+    is_upgrade: bool = False
 
 
 class Withdrawal(Record):

@@ -17,7 +17,7 @@ from outcry.primitives import codec, later_fields
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.hashing import digest
-from outcry.primitives.validator_set import Member, ValidatorSet, seed_under
+from outcry.primitives.validator_set import Member, ValidatorSet, genesis_seed
 
 if TYPE_CHECKING:  # a program that only reads a genesis neither seals nor signs
     from outcry.primitives.evm.eip712 import Domain
@@ -182,7 +182,7 @@ class NetworkGenesis(Record):
                     zip(self.validators, staking.operators, strict=True)
                 )
             ],
-            seed_under(self.version),
+            genesis_seed(self.version),
         )
 
     def domain(self) -> "Domain":

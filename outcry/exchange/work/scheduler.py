@@ -15,7 +15,7 @@ from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
-from outcry.exchange.admission import are_exits, decode_actions, version_of
+from outcry.exchange.admission import are_exits, decode_actions
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.dispatch import Dispatcher
 from outcry.exchange.envelope import Admitted, Authorization, SealedEnvelope, SignedWithdrawal
@@ -353,4 +353,4 @@ def _carried(item: Admitted, *, cancels_first: bool) -> Carried:
 
 def _admitted(carried: Carried) -> Admitted:
     actions = decode_actions(carried.actions)
-    return Admitted(carried.id, carried.transaction, tuple(actions), version_of(actions))
+    return Admitted(carried.id, carried.transaction, tuple(actions))

@@ -7,8 +7,7 @@ import pytest
 from outcry.exchange.types.network import EPOCH_MS_MAX
 from outcry.features.governance.types.actions import AcceptProposal
 from outcry.features.staking.rules.convictions import Convictions
-from outcry.primitives.protocol_versions import PROTOCOL_VERSION
-from outcry.primitives.validator_set import ValidatorSet, seed_under
+from outcry.primitives.validator_set import ValidatorSet, marked_seed
 from tests.exchange.staking import elected_world
 from tests.exchange.staking.elected_world import EPOCH_MS, ElectedWorld
 from tests.exchange.world import restored
@@ -17,7 +16,7 @@ from tests.features.governance.world import proposal
 
 def test_a_set_names_a_length_and_keeps_it_if_it_stays():
     def length_ms(changed_ms):
-        found = ValidatorSet(2, [], seed_under(PROTOCOL_VERSION, b"\xff" * 32, changed_ms))
+        found = ValidatorSet(2, [], marked_seed(b"\xff" * 32, changed_ms))
         return found.succeeded(3).epoch_ms(EPOCH_MS)
 
     assert (length_ms(EPOCH_MS_MAX), length_ms(0)) == (EPOCH_MS_MAX, EPOCH_MS)

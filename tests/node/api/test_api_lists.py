@@ -75,7 +75,6 @@ from outcry.p2p.peers import PEERS_MAX
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import WITHDRAWAL_TREE_DEPTH_MAX
 from outcry.primitives.ipfs.cid import to_text
-from outcry.primitives.protocol_versions import KNOWN_FAULTS
 from outcry.storage.queries import QUERY_ROWS_MAX
 from tests.exchange.lease_world import file
 from tests.node.api.api_world import Trader, sell
@@ -185,7 +184,7 @@ BOUNDS = [
     (TIERS_ITEMS_MAX, "FeesView.tiers"),
     (PEERS_MAX, "Status.peers"),
     (ANNOUNCED_ITEMS_MAX, "P2pView.addresses"),
-    (len(KNOWN_FAULTS), "ProtocolView.known_faults"),
+    (0, "ProtocolView.known_faults"),  # only earlier releases name any
     (KEYS_PER_ACCOUNT_MAX, "AccountView.keys"),
     (NAMES_PER_OWNER_ITEMS_MAX, "AccountView.resting_names"),
     (WITHDRAWAL_TREE_DEPTH_MAX, "ClaimView.proof"),

@@ -23,7 +23,7 @@ from outcry.node.orders.admission.registering import (
 from outcry.p2p import GossipMessage
 from outcry.primitives import codec
 from outcry.primitives.signer import SignerAway
-from outcry.primitives.validator_set import ValidatorSet, seed_under
+from outcry.primitives.validator_set import ValidatorSet, marked_seed
 from tests.node.agreement.test_members import Journal
 from tests.node.api.api_world import STAKE_MIN, STAKE_TOKEN, Trader, open_world
 
@@ -242,7 +242,7 @@ async def test_one_validator_cannot_fill_the_room_for_everybody(world, monkeypat
 async def test_tiny_voters_cannot_fill_the_room_together(world, monkeypatch, limit):
     node, (large, *others) = world.node, world.node.members.set.members
     members = [replace(large, power=997), *(replace(one, power=1) for one in others)]
-    node.members.install(ValidatorSet(1, members, seed_under(9)))
+    node.members.install(ValidatorSet(1, members, marked_seed()))
     *flood, first, second = (EVE.sign(world.network, CancelAll(None)) for _ in range(22))
     room = len(flood) if "ITEMS" in limit else sum(map(len, flood))
     monkeypatch.setattr(f"outcry.node.orders.mempool.mempool.{limit}", room)

@@ -75,7 +75,7 @@ class FullNode:
 
     `image` are the files that it begins with (`empty_image`); without, the first start makes
     them. `journal` opens the vote journal, for tests with one that is broken. `known` are the rules
-    of versions 2, 3 and so on that its program knows; others count from the next start on.
+    of versions 2, 3 and so on that it announces, those of a successor included.
     """
 
     def __init__(
@@ -159,12 +159,11 @@ class FullNode:
 
         network, committee = self._genesis.network, self._genesis.agreed.committee
         # Epochs are short here, so the notice is one of them.
-        upgrades = Upgrades(first_record(committee, 1, self.known[: network.version - 1]))
+        upgrades = Upgrades(first_record(committee, 1, KNOWN))
         self._execution = Execution(
             State(process.exchange, Participation.of(network, committee), upgrades),
             self._domain,
             on_result=process.on_result,
-            known=self.known,
         )
         count = self._execution.replay(process.index, on_block)
         self._snapshot.compare(self._execution, process.index)
@@ -179,7 +178,7 @@ class FullNode:
     def _look_ahead(self, replica: consensus.Replica) -> None:
         """Sign nothing by rules that this program does not know."""
         if self._execution is not None:
-            unknown = first_unknown(self._execution.upgrades.starts, self.known)
+            unknown = first_unknown(self._execution.upgrades.starts, KNOWN)
             if unknown is not None:
                 replica.silent_from(unknown[1])
 

@@ -71,7 +71,7 @@ class Locks(StakedFeature, Custodian):
         """Carry out all valid takes, even in envelopes that are rejected: the shares are public."""
         self._disproved.clear()
         for item in transactions if self.table.open else ():
-            if item.version > 1 and isinstance(item, Admitted):  # most have only orders
+            if isinstance(item, Admitted):
                 for action in item.actions:
                     if type(action) is TakeLock and self._may_succeed(action, item.id):
                         with suppress(ActionFault):

@@ -30,7 +30,6 @@ from outcry.primitives.bn254.field import to_word
 from outcry.primitives.faults import Fault
 from outcry.primitives.notes.entries import Round, decode_entry
 from outcry.primitives.notes.operations import Quote
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 
 log = structlog.get_logger(__name__)
 
@@ -101,9 +100,7 @@ class Proposer:
         members, quote = self._loans.watch.members(), self.discovery.quote
         if self.provers is None or quote is None or self._account.address not in members:
             return
-        is_by_power = self._exchange.version >= BALLOTS_VERSION
-        weights = members if is_by_power else dict.fromkeys(members, 1)
-        rank = in_turn(weights, len(self._loans.rounds.entries)).index(self._account.address)
+        rank = in_turn(members, len(self._loans.rounds.entries)).index(self._account.address)
         try:
             if batch := self.discovery.batch(rank):
                 await self._propose(self.provers, batch, quote, blocks)

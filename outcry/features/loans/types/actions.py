@@ -33,8 +33,6 @@ from outcry.primitives.notes.operations import (
     Quote,
     Sealed,
 )
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
-from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX
 
 ROUND_ITEMS_MAX: Final = 16  # positions in one round; more: refused with E101
 NAMES_ITEMS_MAX: Final = 256  # that a validator vouches for or exposes at once; more: E101
@@ -148,9 +146,6 @@ class HandKey(Action, tag=69):
     public: Bytes32
     older: Sealed
     boxes: Annotated[list[tuple[Bytes20, Sealed]], msgspec.Meta(max_length=VALIDATORS_ITEMS_MAX)]
-
-    def version_needed(self) -> int:
-        return BALLOTS_VERSION if len(self.boxes) > LEGACY_VALIDATORS_MAX else 1
 
     def name(self, before: bytes) -> bytes:
         """32 bytes by which validators vouch that it can follow the public key `before`."""

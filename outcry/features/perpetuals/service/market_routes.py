@@ -5,7 +5,7 @@ from functools import partial
 
 from outcry.answers.queries import Nothing
 from outcry.exchange import Exchange
-from outcry.exchange.types.genesis import DOLLARS, PPM, margin_token
+from outcry.exchange.types.genesis import DOLLARS, PPM
 from outcry.features.perpetuals.rules.feature import Perpetuals as Feature
 from outcry.features.perpetuals.rules.risk_limits import GAP_PPM
 from outcry.features.perpetuals.rules.views import PerpetualView as Perpetual
@@ -26,17 +26,12 @@ from outcry.node.api.texts import hexed
 
 def perpetuals_of(exchange: Exchange) -> Feature:
     """Return the exchange's perpetual futures, or raise `NotPerpetual` if it has none."""
-    if exchange.perpetuals is not None:
-        return exchange.perpetuals
-    if margin_token(exchange.genesis) is None:
+    if exchange.perpetuals is None:
         raise NotPerpetual(
             f"this network has no perpetual markets, because it has none of {', '.join(DOLLARS)} "
             "as their margin; trade in the spot markets of /v1/markets"
         )
-    raise NotPerpetual(
-        "perpetual markets come with version 3 of the protocol, and the network lives by version "
-        f"{exchange.version}; outcry status says when the next one starts"
-    )
+    return exchange.perpetuals
 
 
 def perpetual_id(exchange: Exchange, symbol: str) -> int:

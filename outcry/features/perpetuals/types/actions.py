@@ -22,7 +22,7 @@ from outcry.exchange.types.scopes import Scope
 from outcry.primitives.codec import Unsigned
 
 LEVERAGE_TIMES_MAX = 100  # more: refused with E101
-LEVERAGED_VERSION = 6  # of the protocol; before it `Leveraged` and `IsolateBracket` are malformed
+
 
 Leverage = Annotated[int, msgspec.Meta(ge=1, le=LEVERAGE_TIMES_MAX)]
 OrderAction = Place | Reduce | PlaceUntil | Iceberg | Bracket | Conditional | ParentAction

@@ -15,7 +15,6 @@ from outcry.features.staking.types.errors import (
     StakeTooSmall,
 )
 from outcry.features.staking.types.events import Joined, KeysRotated, Unjailed
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 
 if TYPE_CHECKING:
     from outcry.features.staking.rules.stakes import Staking
@@ -32,9 +31,8 @@ class OperatorActions:
     def act(self, request: ActionContext) -> None:
         """Carry out an action. Errors: those of its handler; then nothing changed."""
         account, action, source = request.account, request.action, request.source
-        if self._context.version < BALLOTS_VERSION or isinstance(action, Join):
-            self._context.engine.meter.look(len(self._registry))
         if isinstance(action, Join):
+            self._context.engine.meter.look(len(self._registry))
             self._join(account, action, source)
         elif isinstance(action, RotateKeys):
             self._rotate(account, action, source)

@@ -47,7 +47,6 @@ from outcry.features.staking.types.events import (
     StakeChanged,
 )
 from outcry.primitives.codec import Record, Unsigned
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.primitives.sections import Form
 
 BACKING_EPOCHS_MAX = 16  # so long a genesis stake counts that deposits have not brought yet
@@ -107,7 +106,6 @@ class Staking(StakedFeature, ValidatorRegistry):
         self._actions = OperatorActions(self)
         self._emit = context.engine.emit
         self._moved: set[Account] = set()  # whose stake changed since it was counted
-        self._digest = b""  # of the registry, empty when that has changed
         self._elects = False  # whether the next set is elected after this block
         for operator, validator in zip(genesis.operators, context.validators, strict=True):
             account = context.accounts.open(operator.account)
@@ -130,7 +128,6 @@ class Staking(StakedFeature, ValidatorRegistry):
         Errors: the `ActionFault` of the action's own handler; then nothing changed.
         """
         self._actions.act(request)
-        self._digest = b""
 
     def retire(self, request: ActionContext) -> None:
         found = self.registration(request.account.address)
@@ -159,7 +156,6 @@ class Staking(StakedFeature, ValidatorRegistry):
         if bonding:
             registrant.unbacked -= bonding
             self.bond(account, bonding, "genesis")
-            self._digest = b""
 
     def bond(self, account: Account, units: int, reason: str) -> None:
         """Move free units into an operator's stake. Effects: `StakeChanged`."""
@@ -231,7 +227,6 @@ class Staking(StakedFeature, ValidatorRegistry):
         for registrant in self.registry.all():
             self._age(registrant, registrant.operator in holders, rollup, settled)
         self.registry.forget_keys(self.epoch)
-        self._digest = b""
         self._elects = True
 
     def _punish(self, verdict: VerdictInput) -> None:
@@ -278,7 +273,6 @@ class Staking(StakedFeature, ValidatorRegistry):
         registrant.unbacked = 0
         if not registrant.leaving:
             self.end(registrant, _CONVICTED)
-        self._digest = b""
 
     def _age(self, registrant: Registrant, is_member: bool, rollup: int, settled: int) -> None:
         """What the beginning of an epoch means for one registration."""
@@ -310,7 +304,6 @@ class Staking(StakedFeature, ValidatorRegistry):
         """
         if self._elects:
             self._elects = False
-            self._digest = b""
             for registrant in self.registry.all():
                 registrant.is_listed = True
         if self.rewards.since_ms is None:
@@ -333,9 +326,7 @@ class Staking(StakedFeature, ValidatorRegistry):
         self._moved.clear()
 
     def audit(self) -> None:
-        """Raise `StateCorrupt` if a stake has no registration or the registry digest is stale."""
-        if self._digest and self._digest != self.registry.digest():
-            raise StateCorrupt("the digest of all registrations is out of date")
+        """Raise `StateCorrupt` if a stake has no registration."""
         for account in self.context.accounts.by_index:
             registrant = self.registry.get(account.address)
             unbonding = registrant is not None and registrant.release_epoch is not None
@@ -352,17 +343,12 @@ class Staking(StakedFeature, ValidatorRegistry):
     def restore(self, record: StakesRecord) -> None:
         self.epoch, self.rewards.since_ms = record.epoch, record.since_ms
         self.registry.restore(record.registry, self.context.accounts)
-        self._digest = b""
 
     # ---- questions ----------------------------------------------------------------------------
 
     def counters(self) -> tuple[int | bytes | None, ...]:
         """What the state root binds of stakes and rewards besides the accounts."""
-        if self.context.version >= BALLOTS_VERSION:
-            self._digest = b""  # thousands of registrations would take too long
-        elif not self._digest:
-            self._digest = self.registry.digest()
-        return (self.epoch, self.rewards.since_ms, self._digest)
+        return (self.epoch, self.rewards.since_ms, b"")  # the empty bytes are part of the format
 
     def stake_of(self, registrant: Registrant) -> int:
         """A validator's own stake, in the first epochs with what the genesis has promised."""

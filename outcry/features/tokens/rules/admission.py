@@ -33,7 +33,6 @@ from outcry.features.tokens.types.actions import AdmitToken, ProposeToken, propo
 from outcry.features.tokens.types.errors import TokenRefused, TrialNotPassed, UnknownProposal
 from outcry.features.tokens.types.events import TokenAdmitted, TokenProposed, TokenTried
 from outcry.primitives.codec import Bytes20, Record, Unsigned
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.primitives.sections import Form
 
 PROPOSALS_ITEMS_MAX: Final = 64  # one more ends the oldest without a vote, refused ones first
@@ -181,7 +180,7 @@ class Tokens(StakedFeature):
         outcome = self.outcome(proposal)
         if outcome.state != "passed":
             raise TrialNotPassed.because(motion.symbol, outcome.reason)
-        if self.context.version >= BALLOTS_VERSION and motion.contract in self.context.contracts:
+        if motion.contract in self.context.contracts:
             # Voters can lie about the trial, and a second id would have an allowance of its own.
             raise TokenRefused("this is the contract of a token of the genesis; use that token")
 

@@ -19,11 +19,9 @@ from outcry.features.tokens.rules.symbols import check_symbol, comparison_work
 from outcry.features.tokens.types.actions import ListPerpetual
 from outcry.features.tokens.types.events import PerpetualListed
 from outcry.primitives.codec import Bytes20, Record
-from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.primitives.sections import Form
 
 LISTED_ITEMS_MAX: Final = 125  # all prices must fit one report; one more is refused with E196
-LEGACY_LISTED_ITEMS_MAX: Final = 32  # the same limit before version 9
 
 
 class PerpetualListingsRecord(Record):
@@ -61,8 +59,7 @@ class PerpetualListings(StakedFeature):
         context = self.context
         if context.get(Perpetuals) is None:
             raise Perpetuals.refusal()
-        room = LISTED_ITEMS_MAX if context.version >= BALLOTS_VERSION else LEGACY_LISTED_ITEMS_MAX
-        if len(self._listed) >= room or len(context.markets) >= MARKETS_EVER_ITEMS_MAX:
+        if len(self._listed) >= LISTED_ITEMS_MAX or len(context.markets) >= MARKETS_EVER_ITEMS_MAX:
             raise MotionRefused("the network has no room for another market; use one that is open")
         markets = [*context.markets, *(terms.market for terms in terms_of(context.genesis))]
         assets = [it.symbol.removesuffix("-PERP") for it in markets if it.symbol.endswith("-PERP")]

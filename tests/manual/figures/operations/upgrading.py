@@ -2,7 +2,7 @@
 
 from outcry.consensus.participation.rules import Rules
 from outcry.consensus.upgrades import DEVELOPMENT_CHAINS, NOTICE_MS, is_enough
-from outcry.exchange.protocol import NEWEST
+from outcry.primitives.protocol_versions import PREDECESSOR, PROTOCOL_VERSION
 from outcry.storage._splitting import COPY_PERCENT, SPARE_BYTES
 
 _NUMBERS = {3: "three"}
@@ -16,5 +16,6 @@ FIGURES = [
     f"at least {NOTICE_MS // 3_600_000} hours later",
     f"(chain ids {' and '.join(map(str, sorted(DEVELOPMENT_CHAINS)))})",
     f"After {_NUMBERS[Rules(1).idle_epochs_max]} epochs without a vote it is jailed",
-    f"| unreleased | {NEWEST} |",
+    f"this one has version {PROTOCOL_VERSION}",
+    f"That *predecessor* is {PREDECESSOR}",
 ]
