@@ -44,12 +44,16 @@ class Section(Record):
 
 @dataclass(frozen=True)
 class Form(Generic[T]):
-    """The current storage format of a part's record; `older` decodes each earlier version."""
+    """The current storage format of a part's record.
+
+    For each earlier version, `older` makes the record from all sections of that state. So a part
+    can take over what other parts have stored.
+    """
 
     name: str
     version: int
     record: type[T]
-    older: Mapping[int, Callable[[bytes], T]] = field(default_factory=dict)
+    older: Mapping[int, Callable[[Mapping[str, Section]], T]] = field(default_factory=dict)
 
     def pack(self, record: T) -> Section:
         return Section(self.name, self.version, encode(record))
@@ -66,7 +70,7 @@ class Form(Generic[T]):
             if found.version == self.version:
                 return decode(found.data, self.record)
             if found.version in self.older:
-                return self.older[found.version](found.data)
+                return self.older[found.version](sections)
         except codec.UNDECODABLE as error:
             raise Unreadable(f"{self.name} is damaged: {error}") from None
         raise Unreadable(
