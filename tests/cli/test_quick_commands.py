@@ -14,7 +14,7 @@ STEP_TIMEOUT_S = 60
 Outcry = Callable[..., Any]
 SLOW = {"trio", "httpx", "asyncio", "pydantic", "structlog", "cryptography", "web3"}
 SIGNING = {"eth_hash", "sha3", "Crypto", "coincurve", "cbor2", "eth_account"}
-OTHERS = {f"outcry.cli.{name}" for name in ("order", "wallet", "chat", "devnet")}
+OTHERS = {f"outcry.cli.{name}" for name in ("order", "wallet.commands", "chat", "devnet")}
 OTHERS |= {f"outcry.features.{name}.cli" for name in ("staking", "loans", "notes", "rooms")}
 PROGRAM = """
 import sys

@@ -181,14 +181,16 @@ def test_a_command_that_was_interrupted_withdraws_once(owner, trade):
         owner.confirm(sent)
         owner.receive()
         raise InterruptedError
-    trade(*WITHDRAW, "--another", "--receive")
     repeated = trade(*WITHDRAW, "--receive")
     assert "it was not sent again" in repeated.err
     assert "no second withdrawal was made" in repeated.out
     assert "paid in 0x" in repeated.out
-    assert dollars(owner) == 60
-    trade(*WITHDRAW)
+    assert dollars(owner) == 80
+    interrupt(owner)
+    trade(*WITHDRAW, "--another")
     assert dollars(owner) == 40
+    trade(*WITHDRAW)
+    assert dollars(owner) == 20
 
 
 @pytest.mark.parametrize("lifetime_blocks", [1_000, 0])

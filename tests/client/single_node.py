@@ -129,11 +129,14 @@ class SingleNode:
 
 @contextmanager
 def local_network(
-    folder: Path, epoch_ms: int = HOUR_MS, *, realtime: bool = True
+    folder: Path, epoch_ms: int = HOUR_MS, *, realtime: bool = True, **options: object
 ) -> Iterator[SingleNode]:
-    """A chain with a vault and its validator in this process; its clock runs if `realtime`."""
+    """A chain with a vault and its validator in this process; its clock runs if `realtime`.
+
+    `options` are those of `_found`.
+    """
     with local_chain(folder / "evm") as evm:
-        config, bank = _found(folder, evm, epoch_ms)
+        config, bank = _found(folder, evm, epoch_ms, **options)
         with LocalNode(config, "secret", realtime=realtime) as node:
             node.advance(0)  # the first block opens the perpetual markets
             yield SingleNode(node.url, config, bank, node)

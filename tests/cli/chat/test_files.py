@@ -58,7 +58,7 @@ def test_validators_keep_a_file_for_longer_each_time_it_is_asked_for(
     (longer,) = trade("file", "leases", *alice, "--json")["leases"]
     assert longer["until_ms"] - lease["until_ms"] == 30 * DAY_MS
     shown = trade("file", "leases", *alice).out
-    assert "4 bytes of 1.07 GB free space used; the network sells no more" in shown
+    assert "4 bytes of 1.07 GB free space used; with --pay, a GB costs $2 for 30 days" in shown
     assert cid in shown
 
     trade("file", "remove", cid, *alice)

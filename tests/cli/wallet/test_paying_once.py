@@ -36,7 +36,8 @@ pytestmark = pytest.mark.parametrize(
 
 @pytest.fixture(scope="module")
 def network(tmp_path_factory):
-    with local_network(tmp_path_factory.mktemp("network")) as running:
+    """It has the second vault, because release 0.3.0 knows no later one."""
+    with local_network(tmp_path_factory.mktemp("network"), vault=2) as running:
         yield running
 
 

@@ -6,6 +6,7 @@ import trio
 
 from outcry.answers.markets import TradesData
 from outcry.client import Viewer
+from outcry.exchange.work import scheduler
 from outcry.node.api import outbox
 from outcry.node.api.hub import PART_BYTES_MAX, Change, head_of, updates_of
 from outcry.node.api.outbox import OUTGOING_BYTES_MAX, LargeUpdates, Outbox
@@ -35,6 +36,7 @@ async def read_block(client):
 @pytest.mark.parametrize("host", HOSTS)
 async def test_a_block_beyond_all_bounds_reaches_those_who_read(tmp_path, monkeypatch, host):
     use_host(monkeypatch, host)
+    monkeypatch.setattr(scheduler, "BLOCK_UNITS_MAX", 10**6)
     alice, bob, numbers = Trader(1), Trader(2), list(range(1, 64 * PAIRS + 1))
     async with serving(tmp_path) as world, connected(world) as client:
         await world.fund(alice, bob)
