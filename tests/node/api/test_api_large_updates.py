@@ -19,7 +19,7 @@ from tests.node.api.routes.test_api_waiting_orders import http
 from tests.node.api.sockets.hosts import HOSTS, use_host
 from tests.node.api.test_api_stream import Book, serving
 
-PAIRS = 600  # of envelopes with 64 orders each
+BUYERS, ENVELOPES = 10, 60  # of each buyer, with 64 orders each; its allowance pays for them
 TOPIC = Topic("trades", market=MARKET)
 
 
@@ -37,14 +37,15 @@ async def read_block(client):
 async def test_a_block_beyond_all_bounds_reaches_those_who_read(tmp_path, monkeypatch, host):
     use_host(monkeypatch, host)
     monkeypatch.setattr(scheduler, "BLOCK_UNITS_MAX", 10**6)
-    alice, bob, numbers = Trader(1), Trader(2), list(range(1, 64 * PAIRS + 1))
+    alice, bob, *buyers = map(Trader, range(1, BUYERS + 3))
+    numbers = list(range(1, 64 * BUYERS * ENVELOPES + 1))
     async with serving(tmp_path) as world, connected(world) as client:
-        await world.fund(alice, bob)
+        await world.fund(alice, bob, *buyers)
         await client.subscribe("account", account=alice.hex)
         await client.subscribe("trades", market=MARKET)
         book = Book((await client.subscribe("book", market=MARKET))["data"])
-        orders = (alice, [sell(100, 1)] * 64), (bob, [buy(100, 1)] * 64)
-        wires = [who.sign(world.network, *some) for _ in range(PAIRS) for who, some in orders]
+        wires = [alice.sign(world.network, sell(100, len(numbers)))]
+        wires += [who.sign(world.network, *[buy(100, 1)] * 64) for who in buyers * ENVELOPES]
         async with Viewer.connect(http(world)) as sdk, sdk.stream("trades", market=MARKET) as tape:
             await anext(tape)
             for block in ([*wires, bob.sign(world.network, buy(90, 1))], []):
