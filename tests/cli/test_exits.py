@@ -135,7 +135,7 @@ def test_when_it_is_silent_it_is_stopped_and_pays(books, told, outcry):
     ("words", "entry"),
     [
         (("withdraw", "0.002", "usd"), (1, 0, 20)),
-        (("withdraw", "BTC"), (1, 1, 0)),
+        (("withdraw", "all", "BTC"), (1, 1, 0)),
         (("cancel",), (2, 0, 0)),
         (("close",), (3, 0, 0)),
     ],

@@ -56,7 +56,7 @@ def test_traders_trade_and_leave_when_the_operator_is_gone(world, outcry, tmp_pa
         wait_until(lambda: client.get("status").json()["final"])
     assert [one["final"] for one in state("alice", "orders")] == ["3.996 XOM", "5 USD"]
     assert "E867" in state("alice", "withdraw 1 USD", 3)
-    state("alice", "withdraw USD --force")
+    state("alice", "withdraw all USD --force")
     assert steps("alice", "exit", 3) == ["forced", "waiting"]
     world.advance(DAY + 60)
     assert "lists no token" in state("alice", "exit --token nonsense", 1)
