@@ -45,6 +45,6 @@ def test_the_score_of_a_voter_without_the_source_shows_each_missed_deadline(tmp_
         node.advance(EPOCH_S, step=EPOCH_S / 4)
         wait_until(lambda: node.advance(1) or operator.status().epoch > 1)
         node.advance(1)
-        score = operator.staking.score(operator.wallet.address, 1)
+        score = operator.validators.score(operator.wallet.address, 1)
     assert [(one.hits, one.chances) for one in score.duties if one.name == "oracle"] == [(0, 25)]
     assert "feeds" in score.note
