@@ -143,8 +143,9 @@ def test_blackouts_around_the_end_of_an_epoch_are_survived(point: str) -> None:
 
 
 def test_one_that_slept_through_all_changes_comes_back() -> None:
-    world = World(changing(Disturbance("crash", 300, 4_900, (1,), 0, "now")))
-    world.run_for(4_850)
+    """Meanwhile the others may lack the last vote of a leaver, until they ask it for blocks."""
+    world = World(changing(Disturbance("crash", 300, 14_900, (1,), 0, "now"), heal_ms=15_000))
+    world.run_for(14_850)
     assert max(world.histories()[1].sets) == 1
     assert max(world.histories()[2].sets) >= 4
     assert world.run().violation is None
