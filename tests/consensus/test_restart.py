@@ -145,7 +145,8 @@ def test_a_validator_that_did_not_sign_follows_and_signs_in_a_later_epoch(world)
 @pytest.mark.long
 def test_a_node_that_begins_with_the_start_of_the_new_epoch_goes_on():
     """As one does that has joined by a snapshot."""
-    world = restored(SetWorld(5, changing, seed=8, epoch_ms=EPOCH_MS), (900,) * 5, lost_ms=500)
+    pauses_ms = (900,) * 4 + (0,)  # the one that does not sign has no later block than the signers
+    world = restored(SetWorld(5, changing, seed=8, epoch_ms=EPOCH_MS), pauses_ms, lost_ms=500)
     restart = restart_jointly(world)
     world.start(4, consensus.Voice.WATCHING)
     goes_on(world, restart)
