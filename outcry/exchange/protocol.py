@@ -74,11 +74,7 @@ from outcry.features.keepers.rules import Keepers
 from outcry.features.leases.rules import Leases
 from outcry.features.listings.rules import Listings
 from outcry.features.loans.rules import Loans
-from outcry.features.loans.rules.deals import LastMinuteInterest, WaitAfterPauses
-from outcry.features.loans.rules.lenders import BoundedDebts
-from outcry.features.loans.rules.quotes import SeparatePrices
-from outcry.features.loans.rules.sale import BidSizeClasses, FirmBids
-from outcry.features.loans.rules.spare import SpareForExits
+from outcry.features.loans.rules.quotes import Ceilings
 from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.rules.featured import Placements
 from outcry.features.marketplace.rules.safeguards import ShopSafeguards
@@ -92,7 +88,6 @@ from outcry.features.parts.rules import RulesPart
 from outcry.features.perpetuals.rules.atomic_orders import AtomicOrders
 from outcry.features.perpetuals.rules.feature import Perpetuals
 from outcry.features.perpetuals.rules.oracle import Oracle
-from outcry.features.perpetuals.rules.safeguards import OpenInterestLimits, PerpetualSafeguards
 from outcry.features.pricing.rules import Budgets, DownloadCredits, PaidLeases, Pricing
 from outcry.features.pricing.rules.paid_volumes import PaidVolumes
 from outcry.features.pricing.rules.reference_prices import ReferencePrices
@@ -158,13 +153,9 @@ _PLACED: Final[tuple[type[Feature], ...]] = (
     Loans,
     Minimums,
     ResumeVotes,
-    BidSizeClasses,
-    SeparatePrices,
-    SpareForExits,
-    BoundedDebts,
+    Ceilings,
     BoundedSequences,
     SignedWithdrawals,
-    PerpetualSafeguards,
     NoBandsWhenClosed,
     TurnForEveryMarket,
     AtomicOrders,
@@ -211,9 +202,6 @@ _PLACED: Final[tuple[type[Feature], ...]] = (
     PaidDisplacement,
     ShopSafeguards,
     RedeemableShares,
-    WaitAfterPauses,
-    FirmBids,
-    OpenInterestLimits,
     LocksAwaitRollups,
     OverdueRollups,
     DustAwaitsRollups,
@@ -222,7 +210,6 @@ _PLACED: Final[tuple[type[Feature], ...]] = (
     LockLimits,
     FundLimits,
     FirmTickets,
-    LastMinuteInterest,
     Releases,
     CheckedPartners,
     ExemptObjections,

@@ -174,7 +174,7 @@ ACCOUNTING = [  # name, the mistake, and what is changed
     ("trades-unjudged", "A resting order is not looked at again when it trades.",
      (requirements.objection, "old, new =", "return ''\n    old, new =")),
     ("closing-unjudged", "Who only closes is not checked.",
-     (requirements.objection, "low, high =", "return ''\n    low, high =")),
+     (requirements.objection, "equity, (had,", "return ''\n    equity, (had,")),
     ("insurance-overdrawn", "The insurance pays more than it has.",
      (Losses._insure, "min(debt, clearing.insured)", "debt")),
     ("indivisible-units-lost", "A share forgets the units that do not divide.",

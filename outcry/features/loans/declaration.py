@@ -15,24 +15,13 @@ if TYPE_CHECKING:
     from outcry.features.loans import client, rules
     from outcry.features.loans.cli import exit_settle, exits, lend, loan
     from outcry.features.loans.client import moving
-    from outcry.features.loans.rules import deals, lenders, quotes, sale, spare
+    from outcry.features.loans.rules import quotes
     from outcry.features.loans.service import holdings, ledger, routes, service
 else:
     import_on_demand(__name__)
 
 FEATURE = Declaration(
-    RulesPart(
-        classes=lambda: [
-            rules.Loans,
-            sale.BidSizeClasses,
-            quotes.SeparatePrices,
-            spare.SpareForExits,
-            lenders.BoundedDebts,
-            deals.WaitAfterPauses,
-            sale.FirmBids,
-            deals.LastMinuteInterest,
-        ]
-    ),
+    RulesPart(classes=lambda: [rules.Loans, quotes.Ceilings]),
     DataPart(
         holding_sources=lambda: [holdings.BidHoldings()],
         ledger_sources=lambda: [ledger.LiquidationSource()],

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from outcry.features.perpetuals.cli import devnet, doctor, margin, markets, position, remarks
     from outcry.features.perpetuals.cli import oracle as cli_oracle
     from outcry.features.perpetuals.client import moving
-    from outcry.features.perpetuals.rules import atomic_orders, feature, safeguards
+    from outcry.features.perpetuals.rules import atomic_orders, feature
     from outcry.features.perpetuals.rules import oracle as rules_oracle
     from outcry.features.perpetuals.service import (
         account_events,
@@ -37,13 +37,7 @@ else:
 
 FEATURE = Declaration(
     RulesPart(
-        classes=lambda: [
-            rules_oracle.Oracle,
-            feature.Perpetuals,
-            safeguards.PerpetualSafeguards,
-            atomic_orders.AtomicOrders,
-            safeguards.OpenInterestLimits,
-        ]
+        classes=lambda: [rules_oracle.Oracle, feature.Perpetuals, atomic_orders.AtomicOrders]
     ),
     DataPart(
         settings=lambda: [("oracle", settings.OracleSection)],

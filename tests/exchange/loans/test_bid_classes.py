@@ -12,7 +12,7 @@ from tests.exchange.world import codes
 
 @pytest.fixture(autouse=True)
 def _two_places(monkeypatch):
-    monkeypatch.setattr(sale, "FIRM_BIDS_ITEMS_MAX", 2)
+    monkeypatch.setattr(sale, "BIDS_ITEMS_MAX", 2)
 
 
 def standing(world):

@@ -17,11 +17,11 @@ from typing import Final
 from msgspec.structs import asdict
 
 from outcry.exchange.orders.action_context import ActionContext
-from outcry.features.loans.rules.lenders import YEAR_MINUTES, BoundedDebts, Lenders
+from outcry.features.loans.rules.lenders import YEAR_MINUTES, Lenders
 from outcry.features.loans.rules.quotes import Quotes
 from outcry.features.loans.rules.sale import Sale
-from outcry.features.loans.rules.spare import DEAL_LEAVES_MAX, SPARE_LEAVES, SpareForExits
-from outcry.features.loans.rules.terms import LoanFeature, LoanTerms
+from outcry.features.loans.rules.spare import DEAL_LEAVES_MAX, SpareLeaves
+from outcry.features.loans.rules.terms import LoanTerms
 from outcry.features.loans.rules.watch import Watch
 from outcry.features.loans.types.actions import Deal
 from outcry.features.loans.types.errors import DeedMalformed, LendersShort, LendersWait, PricesMoved
@@ -37,19 +37,7 @@ from outcry.primitives.notes.operations import Change, Conversion, Opening, mask
 SLACK_PARTS: Final = 10_000  # an owner may give up 1/N of a loan's money; more: E135
 SPARE_ENTRIES: Final = 10_000  # beyond a full backlog, for reliefs; more: E130
 RELIEFS_SECOND_ITEMS_MAX: Final = 50  # beyond the proofs that all share; more: E130
-CALM_MS: Final = 15_000  # after a sale, or a price that was not good, lenders wait so long: E137
-
-
-class WaitAfterPauses(LoanFeature):
-    """The rule that lenders wait for `CALM_MS` after a pause, in which nobody was liquidated."""
-
-
-class LastMinuteInterest(LoanFeature):
-    """The rule that a repayment includes interest for the present minute, at 100% a year.
-
-    The index grows only at full minutes, so a loan between two of them would be free. The rate is
-    the highest, because a borrower can lower the present one. Wallets' margins cover two minutes.
-    """
+CALM_MS: Final = 15_000  # lenders wait so long after a sale, a pause or a missing price: E137
 
 
 class Deals:
@@ -71,6 +59,7 @@ class Deals:
         self._watch = watch
         self._sale = sale
         self.calm_ms = 0
+        self.spare = SpareLeaves()
         self.reliefs = Rate(per_second=RELIEFS_SECOND_ITEMS_MAX)
         notes.verifier.learn(Deal, self._check)
 
@@ -80,10 +69,8 @@ class Deals:
         return self._is_value_in_doubt() or self._notes.context.time_ms < self.calm_ms
 
     @property
-    def spare(self) -> SpareForExits | None:
-        """What deals take their leaves from, if the tree is full and the protocol has it."""
-        notes = self._notes
-        return None if notes.has_room(DEAL_LEAVES_MAX) else notes.context.get(SpareForExits)
+    def _is_tree_full(self) -> bool:
+        return not self._notes.has_room(DEAL_LEAVES_MAX)
 
     def note_doubt(self) -> None:
         """Once a block, before a sale can end in it."""
@@ -92,9 +79,8 @@ class Deals:
 
     def resume(self) -> None:
         """Give rounds the time to show the losses of a pause that has just ended."""
-        context = self._notes.context
-        if self._lenders.owed and context.get(WaitAfterPauses):
-            self.calm_ms = context.time_ms + CALM_MS
+        if self._lenders.owed:
+            self.calm_ms = self._notes.context.time_ms + CALM_MS
 
     def _is_value_in_doubt(self) -> bool:
         """Positions are hidden: they may hold all that the pool has of a token without a price."""
@@ -116,8 +102,8 @@ class Deals:
         notes, relayer, token = self._notes, request.account.address, self.fee_token(deal)
         notes.verifier.verify(request, notes.check(deal, relayer, notes.context.height))
         surcharge = self.surcharge(deal)
-        if spare := self.spare:
-            self._count(deal, spare)
+        if self._is_tree_full:
+            self._use_spare_leaves(deal)
         proceeds = self._do(deal)
         spending = asdict(deal.entry(notes.context.time_ms, relayer))
         dealing = Dealing(**spending, deed=deal.deed, fee_token=token, proceeds=proceeds)
@@ -135,17 +121,17 @@ class Deals:
 
     def collateral_surcharge(self, token: int, gains: bool) -> int:
         """The `surcharge` for adding a token to a position, or else for taking it out."""
-        spare, slot = self.spare, self._terms.slot_of(token)
-        if spare is None or slot is None:
+        slot = self._terms.slot_of(token)
+        if slot is None or not self._is_tree_full:
             return 0
         usual = self._notes.network_fee(token)
-        return (usual << spare.doublings(slot, gains)) - usual
+        return (usual << self.spare.doublings(slot, gains)) - usual
 
-    def _count(self, deal: Deal, spare: SpareForExits) -> None:
+    def _use_spare_leaves(self, deal: Deal) -> None:
         if change := _collateral_change(deal):
-            spare.count_change(self._terms.collateral.index(deal.token), change.gains)
+            self.spare.count_change(self._terms.collateral.index(deal.token), change.gains)
         else:
-            spare.count_deal(self._exit_dollars(deal))
+            self.spare.count_deal(self._exit_dollars(deal))
 
     def _do(self, deal: Deal) -> int:
         """The units of the note that the lenders give, if any."""
@@ -202,11 +188,10 @@ class Deals:
 
     def _check_room(self, deal: Deal) -> None:
         """Raise `TreeFull` if the note tree has no room for the deal."""
-        spare, is_way_out = self.spare, self._is_way_out(deal)
-        if spare is None or not is_way_out:
-            self._notes.check_room(DEAL_LEAVES_MAX - SPARE_LEAVES * is_way_out)
-        elif _collateral_change(deal) is None:
-            spare.check_class(self._exit_dollars(deal))
+        if not self._is_way_out(deal):
+            self._notes.check_room(DEAL_LEAVES_MAX)
+        elif self._is_tree_full and _collateral_change(deal) is None:
+            self.spare.check_class(self._exit_dollars(deal))
 
     def _is_way_out(self, deal: Deal) -> bool:
         if isinstance(deal.deed, Change):
@@ -255,12 +240,18 @@ class Deals:
         self._check_cover(change)
 
     def _check_loan(self, change: Change) -> None:
+        """Validate a change of debt.
+
+        A repayment includes interest for the present minute, at 100% a year: the index grows only
+        at full minutes, so a loan between two of them would be free. The rate is the highest,
+        because a borrower can lower the present one. Wallets' margins cover two minutes.
+        """
         lenders, size = self._lenders, abs(change.debt)
         if not size or size != cover.largest_standard(size, self._terms.dollar):
             raise _malformed("a debt changes by 1, 2 or 5 times a power of ten dollars of shares")
         due = cover.debt_units(change.debt, lenders.index)
         least = due - cover.up(abs(due), SLACK_PARTS)
-        if change.debt < 0 and self._notes.context.get(LastMinuteInterest):
+        if change.debt < 0:
             due = cover.debt_units(change.debt, lenders.index + lenders.index // YEAR_MINUTES)
         if not least <= change.lent <= due:
             raise PricesMoved(
@@ -270,7 +261,7 @@ class Deals:
             raise PoolShort(f"positions owe only {lenders.owed} shares; {PoolShort.advice}")
         self._check_cash(change.lent)
         owing = cover.debt_units(lenders.owed + change.debt, lenders.index) + lenders.claim
-        if change.debt > 0 and owing > AMOUNT_MAX and self._notes.context.get(BoundedDebts):
+        if change.debt > 0 and owing > AMOUNT_MAX:
             raise LendersShort(f"all debts together would be too large; {LendersShort.advice}")
 
     def _check_cover(self, change: Change) -> None:

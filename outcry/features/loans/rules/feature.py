@@ -9,7 +9,9 @@ the pool's log and from the blocks.
 """
 
 from collections import Counter
+from collections.abc import Mapping
 from operator import sub
+from typing import Any
 
 from msgspec.structs import astuple
 
@@ -21,10 +23,11 @@ from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.features.loans.rules.deals import Deals
-from outcry.features.loans.rules.lenders import INDEX_UNITS_MAX, BoundedDebts, Lenders
+from outcry.features.loans.rules.lenders import Lenders
 from outcry.features.loans.rules.quotes import Quotes
 from outcry.features.loans.rules.rounds import VALIDATOR_SECOND_ITEMS_MAX, Rounds
 from outcry.features.loans.rules.sale import Sale, SaleRecord
+from outcry.features.loans.rules.spare import SpareRecord
 from outcry.features.loans.rules.terms import LoanFeature, loan_terms
 from outcry.features.loans.rules.watch import Watch, WatchRecord
 from outcry.features.loans.types.actions import Bid, Deal, Enlist, Expose, HandKey, Liquidate, Vouch
@@ -35,7 +38,7 @@ from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.evm import pool_commitment
 from outcry.primitives.notes.entries import Dealing, Round, decode_entry, hidden_by
 from outcry.primitives.notes.operations import Change, Quote, by_slot
-from outcry.primitives.sections import Form
+from outcry.primitives.sections import Form, Section, decode, encode
 
 
 class LoansRecord(Record):
@@ -52,6 +55,15 @@ class LoansRecord(Record):
     rates: list[tuple[Bytes20, int]]
     reliefs_ms: int
     calm_ms: Unsigned
+    spare: SpareRecord
+
+
+def _with_spare_leaves(sections: Mapping[str, Section]) -> LoansRecord:
+    """Read format 1, which has its last field in the section "spare_for_exits"."""
+    fields, spare = (
+        decode(sections[name].data, list[Any]) for name in ("loans", "spare_for_exits")
+    )
+    return decode(encode([*fields, spare]), LoansRecord)
 
 
 class Loans(LoanFeature):
@@ -60,7 +72,7 @@ class Loans(LoanFeature):
     actions = (Deal, Liquidate, Bid, Enlist, HandKey, Vouch, Expose)
     needs = ("notes",)
     coupled = actions
-    form = Form("loans", 1, LoansRecord)
+    form = Form("loans", 2, LoansRecord, older={1: _with_spare_leaves})
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
@@ -98,8 +110,7 @@ class Loans(LoanFeature):
 
     def begin_block(self) -> None:
         """Let interest accrue, and note the prices, which the perpetual markets have by now."""
-        index_max = self.lenders.index_max if self.context.get(BoundedDebts) else INDEX_UNITS_MAX
-        self.lenders.accrue(self.context.time_ms, index_max)
+        self.lenders.accrue(self.context.time_ms)
         if self.lenders.owed:
             self.quotes.note(self.lenders.index)
         self.watch.begin_block()
@@ -182,7 +193,7 @@ class Loans(LoanFeature):
     def record(self) -> LoansRecord:
         rates = [(account, rate.used_ms) for account, rate in self.rounds.rates.items()]
         parts = list(self.quotes.recent.items()), self.watch.record(), self.sale.record()
-        deals = self.deals.reliefs.used_ms, self.deals.calm_ms
+        deals = self.deals.reliefs.used_ms, self.deals.calm_ms, self.deals.spare.record()
         return LoansRecord(self.lenders, *parts, self.rounds.entries, rates, *deals)
 
     def restore(self, record: LoansRecord) -> None:
@@ -194,5 +205,6 @@ class Loans(LoanFeature):
         for account, used_ms in record.rates:
             self.rounds.rates[account] = Rate(used_ms, VALIDATOR_SECOND_ITEMS_MAX)
         self.deals.reliefs.used_ms, self.deals.calm_ms = record.reliefs_ms, record.calm_ms
+        self.deals.spare.restore(record.spare)
         self._counted = self.owned()
         self._was_paused = self._is_paused

@@ -5,6 +5,8 @@
 
 Every rounding favours those who stay. The first dollar buys shares for nobody, so that the supply
 is never small enough for rounding to raise the price of a share.
+
+All debts and the claim together fit in an amount: interest and new loans end before they would not.
 """
 
 from typing import Final
@@ -12,7 +14,6 @@ from typing import Final
 import msgspec
 
 from outcry.exchange.types.genesis import MINUTE_MS, PPM
-from outcry.features.loans.rules.terms import LoanFeature
 from outcry.primitives.codec import AMOUNT_MAX, Unsigned
 from outcry.primitives.notes.cover import ONE, debt_units, up
 
@@ -23,13 +24,6 @@ FULL_RATE_PPM: Final = PPM  # and this if all is
 RESERVE_PARTS: Final = 10  # 1/N of the interest buys shares for the reserve
 INDEX_UNITS_MAX: Final = AMOUNT_MAX // 2  # the index stops here, so that a limit is an amount
 YEAR_MINUTES: Final = 365 * 24 * 60
-
-
-class BoundedDebts(LoanFeature):
-    """The rule that all debts and the claim together fit in an amount.
-
-    Interest and new loans end before they would not.
-    """
 
 
 class Lenders(msgspec.Struct, array_like=True, forbid_unknown_fields=True):
@@ -112,13 +106,13 @@ class Lenders(msgspec.Struct, array_like=True, forbid_unknown_fields=True):
         self.cash -= units
         self.owed += debt
 
-    def accrue(self, time_ms: int, index_max: int = INDEX_UNITS_MAX) -> None:
+    def accrue(self, time_ms: int) -> None:
         """Let debts grow for each minute that has begun; rounded up."""
         minutes, self.minute = time_ms // MINUTE_MS - self.minute, time_ms // MINUTE_MS
         if not minutes or not self.owed:
             return
         before, growth = self.debts, up(self.index * self.rate_ppm * minutes, PPM * YEAR_MINUTES)
-        self.index = min(self.index + growth, index_max)
+        self.index = min(self.index + growth, self.index_max)
         self._credit_reserve((self.debts - before) // RESERVE_PARTS)
 
     def call_in(self, debt: int) -> int:

@@ -3,9 +3,9 @@
 A round takes exactly what the formula says, so its proofs are made for one quote. That stays valid
 for as long as it takes to prove a full round and to have it sequenced.
 
-A proof names a price for every slot, and does not show which tokens its position holds. So from
-version 6 on a token without a good price counts at the bound that is safe: in a round at a ceiling,
-and for a loan as nothing. For a position without that token neither makes a difference.
+A proof names a price for every slot, and does not show which tokens its position holds. So a token
+without a good price counts at the bound that is safe: in a round at a ceiling, and for a loan as
+nothing. For a position without that token neither makes a difference.
 """
 
 from collections.abc import Sequence
@@ -28,21 +28,23 @@ CEILING_MS: Final = DAY_MS  # a ceiling is twice the last price, and doubles aga
 NEGLIGIBLE_PARTS: Final = 10_000  # lenders do not wait for 1/N of their value
 
 
-class SeparatePricesRecord(Record):
-    """The stored state of `SeparatePrices`."""
+class CeilingsRecord(Record):
+    """The stored state of `Ceilings`."""
 
     priced_ms: list[Unsigned | None]
     unpriced: list[tuple[Quote, list[Unsigned]]]
 
 
-class SeparatePrices(LoanFeature):
-    """The rule that loans go on with the collateral that has a good price while some has none.
+class Ceilings(LoanFeature):
+    """The bookkeeping behind the ceilings of collateral that has no good price.
+
+    It is not a part of `Loans`, because it follows the prices while loans are paused, too.
 
     priced_ms  by slot, the block time of the last good price; None if that is not known
     unpriced   for the recent quotes, the slots in which they have a ceiling
     """
 
-    form = Form("separate_prices", 1, SeparatePricesRecord)
+    form = Form("separate_prices", 1, CeilingsRecord)
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
@@ -64,10 +66,10 @@ class SeparatePrices(LoanFeature):
         last, most = self.priced_ms[slot], MARK_TICKS_MAX.bit_length()
         return most if last is None else min(most, 1 + (self.context.time_ms - last) // CEILING_MS)
 
-    def record(self) -> SeparatePricesRecord:
-        return SeparatePricesRecord(self.priced_ms, list(self.unpriced.items()))
+    def record(self) -> CeilingsRecord:
+        return CeilingsRecord(self.priced_ms, list(self.unpriced.items()))
 
-    def restore(self, record: SeparatePricesRecord) -> None:
+    def restore(self, record: CeilingsRecord) -> None:
         self.priced_ms, self.unpriced = list(record.priced_ms), dict(record.unpriced)
 
 
@@ -96,13 +98,11 @@ class Quotes:
 
     @property
     def ceilings(self) -> dict[int, int]:
-        """What a round counts in each slot without a good price; none before `SeparatePrices`."""
-        separate, found = self._context.get(SeparatePrices), dict[int, int]()
-        if separate is None:
-            return found
+        """What a round counts in each slot without a good price."""
+        found = {}
         for slot, guard in enumerate(self._guards()):
             if guard.state not in (GOOD, ENDED):
-                ticks = max(1, guard.mark, guard.index) << separate.doublings(slot)
+                ticks = max(1, guard.mark, guard.index) << self._ceilings.doublings(slot)
                 found[slot] = self._terms.assets[slot].price(min(ticks, MARK_TICKS_MAX))
         return found
 
@@ -112,16 +112,16 @@ class Quotes:
 
         None does once a ceiling has doubled again: ever less of that token would shield the loan.
         """
-        good, separate = self.good, self._context.get(SeparatePrices)
+        good = self.good
         missing = (slot for slot, is_good in enumerate(good) if not is_good)
-        is_lending = all(separate and separate.doublings(slot) == 1 for slot in missing)
+        is_lending = all(self._ceilings.doublings(slot) == 1 for slot in missing)
         return [is_good and is_lending for is_good in good]
 
     def is_negligible(self, units: Sequence[int], value: int) -> bool:
         """Whether lenders who own `value` can ignore that some of these units, by slot, have no
         good price."""
         if not (ceilings := self.ceilings):
-            return all(self.good)
+            return True
         most = sum(units[slot] * ceiling for slot, ceiling in ceilings.items())
         return most * NEGLIGIBLE_PARTS <= value * ONE
 
@@ -136,19 +136,16 @@ class Quotes:
         time_ms, good, ceilings = self._context.time_ms, self.good, self.ceilings
         recent = {one: at for one, at in self.recent.items() if time_ms - at <= QUOTE_AGE_MS_MAX}
         unpriced = {one: self.unpriced(one) for one in recent}
-        if all(good) or (ceilings and any(good)):
+        if not ceilings or any(good):
             prices = [ceilings.get(slot, price) for slot, price in enumerate(self.prices)]
             quote = Quote(by_slot(prices), index)
             recent.pop(quote, None)
             recent[quote], unpriced[quote] = time_ms, list(ceilings)
-        self.recent = recent
-        if separate := self._context.get(SeparatePrices):
-            separate.unpriced = unpriced
+        self.recent, self._ceilings.unpriced = recent, unpriced
 
     def unpriced(self, quote: Quote) -> list[int]:
         """The slots in which a recent quote has a ceiling."""
-        separate = self._context.get(SeparatePrices)
-        return [] if separate is None else separate.unpriced.get(quote, [])
+        return self._ceilings.unpriced.get(quote, [])
 
     def check_recent(self, quote: Quote) -> None:
         """Raise `PricesMoved` unless the quote is a recent one."""
@@ -157,6 +154,10 @@ class Quotes:
                 f"these were not the prices of the last {QUOTE_AGE_MS_MAX // 1_000} s; "
                 f"{PricesMoved.advice}"
             )
+
+    @property
+    def _ceilings(self) -> Ceilings:
+        return self._context.the(Ceilings)
 
     def _guards(self) -> list[Guard]:
         perpetuals = self._context.the(Perpetuals)

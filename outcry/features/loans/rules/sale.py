@@ -3,6 +3,11 @@
 Bids stand, and name a discount on the index: nobody could answer a round in time, and a fixed price
 would be old in a crash. All that are filled in an auction pay the price of the lowest of them.
 
+No bid displaces another, since it could be withdrawn at once for nothing. Instead there is separate
+room for each class of size ($10 to 20, 20 to 40, and so on) and of discount (below 1%, from 1%,
+from 2%, from 4%, and so on). To keep a bid out, others have to keep standing at a similar size and
+price, and each further size takes twice the money.
+
 When all is sold, the proceeds go to the lenders up to their claim, then to the liquidators up to
 the penalty on theirs, in the order in which they came, then to the reserve. A negligible rest
 without a good price keeps nobody waiting: it is sold later, with the next sale or for the reserve.
@@ -22,7 +27,7 @@ from outcry.exchange.types.events import NO_SOURCE
 from outcry.exchange.types.genesis import PPM
 from outcry.features.loans.rules.lenders import Lenders
 from outcry.features.loans.rules.quotes import Quotes
-from outcry.features.loans.rules.terms import LoanFeature, LoanTerms
+from outcry.features.loans.rules.terms import LoanTerms
 from outcry.features.loans.types.actions import DISCOUNT_PPM_MAX, Bid
 from outcry.features.loans.types.errors import BidRefused
 from outcry.features.loans.types.events import BidSet, FinderRewarded, PledgesBought
@@ -35,24 +40,7 @@ AUCTION_MS: Final = 2_000
 FIRST_DISCOUNT_PPM: Final = 100_000  # the first auction sells no further below the index,
 LOWER_PERCENT: Final = 1  # and each later one so much lower than the one before
 BID_DOLLARS_MIN: Final = 10  # a smaller bid is refused with E144
-BIDS_ITEMS_MAX: Final = 256  # of a token and size class; one more displaces the worst, or is E144
-FIRM_BIDS_ITEMS_MAX: Final = 64  # of a token, size class and discount class; one more is E144
-
-
-class BidSizeClasses(LoanFeature):
-    """The rule that bids compete for room only in their size class: $10 to 20, 20 to 40, and so on.
-
-    Within a class the largest discount loses. So large bids at a deep discount displace no better
-    price, and small bids no large one. Each further class takes twice the money to fill.
-    """
-
-
-class FirmBids(LoanFeature):
-    """The rule that no bid displaces another, since it could be withdrawn at once for nothing.
-
-    Instead each size class has separate room for discounts below 1%, from 1%, from 2%, from 4%,
-    and so on. To keep a bid out, others have to keep standing at a similar size and price.
-    """
+BIDS_ITEMS_MAX: Final = 64  # of a token, size class and discount class; one more is E144
 
 
 class SaleRecord(Record):
@@ -111,8 +99,9 @@ class Sale:
         """Replace an account's bid for a token; the new one stands behind all others.
 
         From: an envelope of the account with scope TRADE.
-        Checks: the token is collateral; the bid is none, or large enough, and its money is free.
-        Effects: `BidSet`, also for a bid that it displaces.
+        Checks: the token is collateral; the bid is none, or large enough, its money is free,
+            and its class has room.
+        Effects: `BidSet`.
         Errors: `BidRefused`, `InsufficientFunds`; then nothing changed.
         """
         account, terms, slot = request.account, self._terms, self._terms.slot_of(bid.token)
@@ -129,28 +118,19 @@ class Sale:
         before = bids[account].units if account in bids else 0
         self._context.money.check_free(account, terms.token, bid.units - before, "this bid")
         self._context.engine.meter.look(2 * len(bids) if bid.units else 0)
-        displaced = self._displaced(account, slot, bid) if bid.units else None
-        if displaced is account:
+        if bid.units and not self._has_room(account, slot, bid):
             raise BidRefused(f"there are too many bids like this one; {BidRefused.advice}")
-        if displaced is not None:
-            self._end(displaced, slot, request.source)
         self._set(account, slot, bid, request.source)
 
-    def _displaced(self, account: Account, slot: int, bid: Bid) -> Account | None:
-        """Whose bid has no room if an account has this one; of equal ones, the newest."""
-        rivals, merit = self.bids[slot], _merit_among_all
-        if self._context.get(BidSizeClasses) is not None:
-            least = BID_DOLLARS_MIN * self._terms.dollar
-            above = least << (bid.units // least).bit_length()
-            sizes, merit = range(above // 2 if above > least else 0, above), _merit_in_class
-            rivals = {other: one for other, one in rivals.items() if one.units in sizes}
-        if self._context.get(FirmBids) is not None:
-            others = (_discount_class(one) for other, one in rivals.items() if other is not account)
-            return None if countOf(others, _discount_class(bid)) < FIRM_BIDS_ITEMS_MAX else account
-        if len(rivals) - (account in rivals) < BIDS_ITEMS_MAX:
-            return None
-        rivals = rivals | {account: bid}
-        return min(reversed(rivals), key=lambda other: merit(rivals[other]))
+    def _has_room(self, account: Account, slot: int, bid: Bid) -> bool:
+        """Whether the bids of other accounts leave room in the class of this one."""
+        others = (one for other, one in self.bids[slot].items() if other is not account)
+        return countOf(map(self._class_of, others), self._class_of(bid)) < BIDS_ITEMS_MAX
+
+    def _class_of(self, bid: Bid) -> tuple[int, int]:
+        """A bid's classes of size and discount: 0 below $10 or 1%, and one more per doubling."""
+        least = BID_DOLLARS_MIN * self._terms.dollar
+        return (bid.units // least).bit_length(), (100 * bid.discount_ppm // PPM).bit_length()
 
     def queue(self, slot: int) -> list[tuple[Account, Bid]]:
         """The bids for a collateral token as they are filled: by discount, then as they came."""
@@ -215,10 +195,9 @@ class Sale:
                 left, price = left - min(left, wanted), offered
         for account, units, is_whole in fills:
             self._fill(account, slot, units, up(units * price, ONE))
-            if (rest := self.bids[slot].get(account)) is None:
-                continue
-            if ended := account if is_whole else self._displaced(account, slot, rest):
-                self._end(ended, slot, NO_SOURCE)
+            rest = self.bids[slot].get(account)
+            if rest is not None and (is_whole or not self._has_room(account, slot, rest)):
+                self._end(account, slot, NO_SOURCE)
         lower = (PPM - lowest_ppm) * (100 - LOWER_PERCENT) // 100
         next_ppm = min(PPM - lower, DISCOUNT_PPM_MAX)
         self.discounts_ppm[slot] = next_ppm if left else FIRST_DISCOUNT_PPM
@@ -269,18 +248,3 @@ class Sale:
         for index, bid in record.bids:
             slot = self._terms.collateral.index(bid.token)
             self.bids[slot][self._context.accounts.by_index[index]] = bid
-
-
-def _discount_class(bid: Bid) -> int:
-    """The class of a bid's discount with `FirmBids`: 0 below 1%, and one more for each doubling."""
-    return (100 * bid.discount_ppm // PPM).bit_length()
-
-
-def _merit_in_class(bid: Bid) -> tuple[int, int]:
-    """The rank of a bid with `BidSizeClasses`: its price, then its size."""
-    return -bid.discount_ppm, bid.units
-
-
-def _merit_among_all(bid: Bid) -> tuple[int, int]:
-    """The rank of a bid without `BidSizeClasses`: how soon it can be filled, then its size."""
-    return -max(bid.discount_ppm, FIRST_DISCOUNT_PPM), bid.units

@@ -12,15 +12,12 @@ the fee in one may be worth far less than in another.
 
 from typing import Final
 
-from outcry.exchange.context import ExchangeContext
-from outcry.features.loans.rules.terms import LoanFeature
 from outcry.features.notes.types.errors import TreeFull
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.notes.formulas import COLLATERAL_SLOTS
-from outcry.primitives.sections import Form
 
 DEAL_LEAVES_MAX: Final = 4  # with less room than that the tree is full for loans
-SPARE_LEAVES: Final = 1 << 20  # that all size classes have; before version 6, all deals
+SPARE_LEAVES: Final = 1 << 20  # that all size classes have together
 CLASS_DOLLARS: Final = (1, 10, 100, 1_000)  # each class ends below one; larger deals have no limit
 CLASS_ITEMS_MAX: Final = SPARE_LEAVES // len(CLASS_DOLLARS) // DEAL_LEAVES_MAX  # more: E128
 USUAL_FEE_ITEMS_MAX: Final = 65_536  # changes of one token in one direction; then the fee doubles,
@@ -28,24 +25,21 @@ DOUBLING_ITEMS: Final = 4_096  # and again after every N more; a lower fee: E123
 
 
 class SpareRecord(Record):
-    """The stored state of `SpareForExits`."""
+    """The stored state of `SpareLeaves`."""
 
     deals: list[Unsigned]
     added: list[Unsigned]
     taken_out: list[Unsigned]
 
 
-class SpareForExits(LoanFeature):
+class SpareLeaves:
     """The counts of the loan operations that a full tree has still accepted.
 
     `deals` counts repayments and redemptions by size class; `added` and `taken_out` count changes
     of collateral by slot.
     """
 
-    form = Form("spare_for_exits", 1, SpareRecord)
-
-    def __init__(self, context: ExchangeContext) -> None:
-        super().__init__(context)
+    def __init__(self) -> None:
         self.deals = [0] * len(CLASS_DOLLARS)
         self.added = [0] * COLLATERAL_SLOTS
         self.taken_out = [0] * COLLATERAL_SLOTS

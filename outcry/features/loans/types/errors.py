@@ -16,7 +16,7 @@ from outcry.exchange.types.faults.orders import ActionFault
 
 
 class NoLoans(ActionFault, code="E133"):
-    """Loans need a pool of private notes, a dollar token, BTC or ETH, and a newer protocol."""
+    """Loans need a pool of private notes, a dollar token, and BTC or ETH."""
 
     advice = "use a network that has them: see docs/trading/loans.md"
 

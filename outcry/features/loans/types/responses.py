@@ -35,8 +35,8 @@ class LendersView(msgspec.Struct, frozen=True):
 class PledgeView(msgspec.Struct, frozen=True):
     """A collateral token, at its last good `price`, which may not be `is_good` now.
 
-    If it is not, rounds count the token at its `ceiling`; that is null otherwise, and before
-    version 6 of the protocol. If it `backs_loans`, it counts for a loan now.
+    If it is not, rounds count the token at its `ceiling`; that is null otherwise. If it
+    `backs_loans`, it counts for a loan now.
     `on_sale` units were seized, and the next auction sells down to `discount_ppm` below the price.
     All `bids` for them have set so much money aside. In a full tree of notes, the fee for adding
     the token or taking it out is higher by `add_surcharge` or `take_out_surcharge` of its units.

@@ -3,9 +3,12 @@
     for margin in alarms.due(): ...      # all that may be at their limit now
 
 An account's *slack* is how much it can lose before anything has to be done about it. No slack falls
-by more than twice what a move of the marks is worth, on the account's positions, collateral and
-orders together. So it is safe within the same part of each mark, and has an alarm at the end of
-that. Funding counts as a move against everybody, of twice its size.
+by more than twice what a move of the marks is worth, on the account's positions and collateral
+together. So it is safe within the same part of each mark, and has an alarm at the end of that.
+Funding counts as a move against everybody, of twice its size.
+
+Open orders set no alarms: they cost nothing, and neither would alarms that go off with every tick.
+See `Liquidations.review_orders`.
 
 Alarms only save work. They are in no snapshot, and looking at an account for nothing changes
 nothing: so nodes whose alarms differ come to the same results.
@@ -17,7 +20,6 @@ from heapq import heapify, heappop, heappush
 from typing import TYPE_CHECKING, Final
 
 from outcry.features.perpetuals.rules.margin import SCALE, Contract, Margin, up
-from outcry.features.perpetuals.rules.requirements import Exposures, any_opens, exposures, free
 
 if TYPE_CHECKING:
     from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
@@ -95,10 +97,9 @@ class Alarms:
     def _set(self, margin: Margin) -> bool:
         """Give a margin new alarms; False if it has no slack for any."""
         self._watched.pop(margin.stamp, None)
-        orders = self.orders_of(margin)
-        if not margin.positions and not orders:
+        if not margin.positions:
             return margin.cash >= 0
-        slack = slack_of(margin, orders) - ROUNDING_UNITS
+        slack = slack_of(margin) - ROUNDING_UNITS
         if slack <= 0:
             return False
         self._stamps = margin.stamp = stamp = self._stamps + 1 & _STAMPS
@@ -106,36 +107,16 @@ class Alarms:
         exposed = margin.notional()
         for contract, lots in margin.posted.items():
             exposed += lots * contract.lot_worth
-        for contract, exposure in orders.items():
-            exposed += (exposure.buys + exposure.sells) * contract.lot_worth
         exposed *= 2
         for contract, position in margin.positions.items():
-            if orders or position.size > 0:
-                self._falls[contract].add(slack, exposed, stamp)
-            if orders or position.size < 0:
-                self._rises[contract].add(slack, exposed, stamp)
+            queues = self._falls if position.size > 0 else self._rises
+            queues[contract].add(slack, exposed, stamp)
         for contract in margin.posted:
             self._falls[contract].add(slack, exposed, stamp)
-        for contract in orders:
-            self._falls[contract].add(slack, exposed, stamp)
-            self._rises[contract].add(slack, exposed, stamp)
         return True
 
-    def orders_of(self, margin: Margin) -> Exposures:
-        """Its exposures, unless all orders only close: those stay, whatever margin there is.
 
-        With the safeguards there are none: orders cost nothing, and neither would alarms that go
-        off with every tick. See `Liquidations.review_orders`.
-        """
-        if self._clearing.is_safeguarded or not margin.account.open_count:
-            return {}
-        orders = exposures(margin, self._clearing.contracts.values())
-        return orders if any_opens(margin, orders) else {}
-
-
-def slack_of(margin: Margin, orders: Exposures) -> int:
-    """Below 0 if it lacks maintenance margin, is worth less than nothing, or cannot afford its
-    orders. Open interest does not count here: it changes without a price."""
+def slack_of(margin: Margin) -> int:
+    """Return a margin's slack: below 0 if it lacks maintenance margin or has a negative value."""
     value, needed = margin.standing()
-    slack = min(value, value + margin.backing() - needed) if margin.posted else value - needed
-    return min(slack, free(margin, orders, None)) if orders else slack
+    return min(value, value + margin.backing() - needed) if margin.posted else value - needed

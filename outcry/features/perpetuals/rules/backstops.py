@@ -1,11 +1,11 @@
 """Backstop offers: they stand outside the book, and meet liquidations alone.
 
-What the book leaves of a liquidation goes to them at the liquidation's own price, the oldest offer
-first. Each has its own margin and limit, so no common vault has to take what nobody wants. An offer
-needs the margin of an order when it comes, reserves none, and ends if it cannot afford a trade.
+What the book leaves of a liquidation goes to them at the liquidation's own price. Each offer has
+its own margin and limit, so no common vault has to take what nobody wants. An offer needs the
+margin of an order when it comes, reserves none, and ends if it cannot afford a trade.
 
-With the safeguards, better limits come before age: else offers that take nothing could use up the
-looks of a block, and hide all that are behind them.
+The best limit comes first, and among equal limits the oldest offer. By age alone, offers that take
+nothing could use up the looks of a block, and hide all that are behind them.
 """
 
 from __future__ import annotations
@@ -110,9 +110,7 @@ class Backstops:
                 break
             self.looks -= 1
             if offer.order.price and side * (price - offer.order.price) > 0:
-                if clearing.is_safeguarded:
-                    break
-                continue
+                break
             party = Party(clearing.of(offer.account), side, contract.book.maker_ppm[0], offer.carry)
             part = min(lots, offer.left)
             reason, _ = Plan(clearing, contract).trade(party, liquidated[0], part, price)
@@ -128,23 +126,13 @@ class Backstops:
     def end(self, offer: BackstopOffer, reason: str) -> None:
         """Let an offer stand no longer. Effects: `Disarmed`."""
         queue = self._queue(offer)
-        del queue[bisect_left(queue, self._rank(offer), key=self._rank)]
+        del queue[bisect_left(queue, _rank(offer), key=_rank)]
         leave_place(self._engine.books[offer.market], offer)
         self._engine.touched.add(offer.account)
         self._engine.emit(Disarmed(offer.number, offer.account.address, offer.market, reason))
 
-    def sort(self) -> None:
-        """Bring all offers into the order of the safeguards, which have just begun."""
-        for queue in self._queues.values():
-            queue.sort(key=self._rank)
-
-    def _rank(self, offer: BackstopOffer) -> tuple[int, int]:
-        """Its place in its queue: ascending."""
-        limit = offer.order.price if self._clearing.is_safeguarded else 0
-        return -direction(offer.order.side) * limit or ANY_PRICE_KEY, offer.number
-
     def _enter(self, offer: BackstopOffer) -> None:
-        insort(self._queue(offer), offer, key=self._rank)
+        insort(self._queue(offer), offer, key=_rank)
         take_place(self._engine.books[offer.market], offer)
 
     def _queue(self, offer: BackstopOffer) -> list[BackstopOffer]:
@@ -164,3 +152,8 @@ class Backstops:
             self._enter(
                 BackstopOffer(self, kept.number, request, kept.action, kept.left, kept.carry)
             )
+
+
+def _rank(offer: BackstopOffer) -> tuple[int, int]:
+    """The key by which a queue of offers ascends."""
+    return -direction(offer.order.side) * offer.order.price or ANY_PRICE_KEY, offer.number

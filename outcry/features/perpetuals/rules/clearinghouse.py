@@ -44,9 +44,7 @@ class Clearinghouse:
     `contracts` are by the number of their market, ascending; `token` is that of all margin.
 
     `changed` collects the margins that are different from when their alarms were set.
-    `is_safeguarded` says whether the rules of `features.perpetuals.rules.safeguards` hold. If so,
-    all margins with open orders are among the `reviewed`, the one whose turn is next first.
-    `has_risk_limits` says whether those of `features.perpetuals.rules.risk_limits` hold.
+    All margins with open orders are among the `reviewed`, the one whose turn is next first.
     """
 
     def __init__(self, context: ExchangeContext, token: int, insurance: Account) -> None:
@@ -57,8 +55,6 @@ class Clearinghouse:
         self.margins: dict[Account, Margin] = {}
         self.changed: set[Margin] = set()
         self.held = 0
-        self.is_safeguarded = False
-        self.has_risk_limits = False
         self.reviewed: OrderedDict[Margin, None] = OrderedDict()
         self.gains = Gains()
         self._uncounted: set[Margin] = set()
@@ -249,6 +245,8 @@ class Clearinghouse:
         margins = self.margins.values()
         for margin in margins:
             _check_solvent(margin)
+            if self.has_orders(margin) and margin not in self.reviewed:
+                raise StateCorrupt(f"the orders of account {margin.index} are never reviewed")
         if sum(margin.value() for margin in margins) + self.pots() != self.held:
             raise StateCorrupt(f"margins and pots are not worth the {self.held} units paid in")
         for contract in self.contracts.values():

@@ -20,13 +20,14 @@ from outcry.features.perpetuals.rules.funds import Funds
 from outcry.features.perpetuals.rules.margin import Contract, Margin
 from outcry.features.perpetuals.rules.order_entry import OrderEntry
 
-DEPARTURES_PER_UPDATE_MAX: Final = 50  # accounts; with the safeguards, more take turns
+DEPARTURES_PER_UPDATE_MAX: Final = 50  # accounts; more take turns
 
 
 class Departures:
     """The part of `Perpetuals` that closes the positions of owners who leave.
 
-    `leaving` are the margins whose positions are being closed, each with the request.
+    `leaving` are the margins whose positions are being closed, each with the request; the one
+    whose turn is next comes first.
     """
 
     def __init__(
@@ -49,8 +50,7 @@ class Departures:
 
         Effects: those of the orders; `MarginMoved`, `Transferred`, `Withdrawn`.
         """
-        most = DEPARTURES_PER_UPDATE_MAX if self._clearing.is_safeguarded else None
-        for margin in in_order(islice(self.leaving, most)):
+        for margin in in_order(islice(self.leaving, DEPARTURES_PER_UPDATE_MAX)):
             source = self.leaving[margin]
             self.leaving.move_to_end(margin)
             for contract in margin.contracts():

@@ -10,7 +10,7 @@ A *price update* is what the first block of a new second does, before its inbox 
 
 Withdrawals come after it, so money never leaves while somebody's loss is unpaid. To read on: what
 an account has is in `margin`, what it needs in `requirements`, and all changes go through
-`clearinghouse`. `order_entry` takes the orders. `safeguards` lists what later versions change.
+`clearinghouse`. `order_entry` takes the orders.
 """
 
 from collections import Counter
@@ -94,7 +94,7 @@ class Perpetuals(PerpetualQueries, Custodian):
     exits = (RemoveMargin,)
     coupled = paused_by_owner = (AddMargin,)
     is_shared = True
-    form = Form("perpetuals", 1, PerpetualsRecord)
+    form = Form("perpetuals", 2, PerpetualsRecord, older={1: records.with_turns})
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
@@ -192,7 +192,7 @@ class Perpetuals(PerpetualQueries, Custodian):
             if market.guard.state != ENDED and number not in paused
         ]
         stood_ms = context.time_ms - context.before_ms
-        if self.clearing.is_safeguarded and stood_ms <= RESTED_MS_MAX and not self._needs_prices():
+        if stood_ms <= RESTED_MS_MAX and not self._needs_prices():
             stood_ms = 0  # the network could rest
         self.liquidations.withdraw()
         self.clearing.gains.begin(self.clearing.contracts.values())
@@ -403,7 +403,7 @@ class Perpetuals(PerpetualQueries, Custodian):
         for margin in (
             set(self.clearing.margins.values()) - self.clearing.changed - self.alarms.near
         ):
-            if slack_of(margin, self.alarms.orders_of(margin)) < 0:
+            if slack_of(margin) < 0:
                 raise StateCorrupt(f"account {margin.index} is at its limit, and nobody looks")
 
     def counters(self) -> tuple[object, ...]:
@@ -432,8 +432,9 @@ class Perpetuals(PerpetualQueries, Custodian):
             [records.margin_record(clearing, margin) for margin in margins],
             self.backstops.record(),
             sorted((item.index, where.number, item.forced) for item, where in offered.items()),
-            sorted((margin.index, source) for margin, source in leaving.items()),
+            [(margin.index, source) for margin, source in leaving.items()],
             records.losses_record(self.liquidations.losses),
+            [margin.index for margin in clearing.reviewed],
         )
 
     def restore(self, record: PerpetualsRecord) -> None:
@@ -453,3 +454,4 @@ class Perpetuals(PerpetualQueries, Custodian):
         for index, source in record.leaving:
             self.departures.leaving[clearing.of(accounts[index])] = source
         records.restore_losses(self.liquidations.losses, record.losses)
+        clearing.reviewed.update((clearing.of(accounts[index]), None) for index in record.reviewed)

@@ -19,7 +19,7 @@ from outcry.exchange.types.genesis import PPM
 from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse, in_order
 from outcry.features.perpetuals.rules.margin import Contract, up
 from outcry.features.perpetuals.rules.plan import Plan
-from outcry.features.perpetuals.rules.requirements import direction, within_band
+from outcry.features.perpetuals.rules.requirements import direction, is_beyond_band
 from outcry.features.perpetuals.types.events import Funded
 
 RATE_PPM_MAX: Final = 7_500  # for eight hours; a higher one counts as this
@@ -99,10 +99,10 @@ def _settle_some(clearing: Clearinghouse, contract: Contract, minute: int) -> No
 def premium(clearing: Clearinghouse, contract: Contract) -> int:
     """One sample, in millionths of the mark.
 
-    Effects: with the safeguards, `Closed` for orders that would count and cannot trade.
+    Effects: `Closed` for orders that would count and cannot trade.
     """
     terms, book = contract.terms, contract.book
-    if clearing.is_safeguarded and book.is_calling:
+    if book.is_calling:
         return 0  # its orders wait for an auction, and nobody could take them at their limits
     lots = up(IMPACT_DOLLARS * terms.leverage_max * terms.dollar, contract.lot_worth)
     above, below = (
@@ -116,7 +116,7 @@ def _tradable_excess(clearing: Clearinghouse, contract: Contract, side: BookSide
     """`_excess` of the orders that could trade. To judge them takes time, so they are judged only
     if they make a premium; and those that fail end, as if somebody had sent such an order."""
     excess, order_entry = _excess(clearing, contract, side, lots), contract.book.order_entry
-    if excess and clearing.is_safeguarded and order_entry is not None:
+    if excess and order_entry is not None:
         plan = Plan(clearing, contract)
         excess = _excess(clearing, contract, side, lots, plan)
         for order, _, reason in plan.steps:
@@ -135,8 +135,9 @@ def _excess(
         better = way * (price - contract.mark)
         if better <= 0 and total <= 0:
             break
-        is_beyond = within_band(contract, way, price) != price
-        if is_beyond and clearing.of(order.account).closable(contract, way):
+        if is_beyond_band(contract, way, price) and clearing.of(order.account).closable(
+            contract, way
+        ):
             continue  # it would end instead of closing there
         taken = min(has, lots) if plan is None else plan.tradable(order, min(has, lots))
         total, lots = total + taken * better, lots - taken
@@ -148,10 +149,10 @@ def _excess(
 def tradable_lots(
     clearing: Clearinghouse, contract: Contract, side: BookSide
 ) -> Iterator[tuple[Order, int]]:
-    """`real_lots`; with the safeguards, 0 for orders whose accounts cannot afford them."""
+    """`real_lots`, but 0 for orders whose accounts cannot afford them."""
     plan = Plan(clearing, contract)
     for order, lots in real_lots(clearing, contract, side):
-        yield order, plan.tradable(order, lots) if clearing.is_safeguarded else lots
+        yield order, plan.tradable(order, lots)
 
 
 def real_lots(

@@ -3,13 +3,13 @@
     liquidations.withdraw()                       # the orders of the last price update
     liquidations.run(alarms.due(), reopening)     # at the new marks
 
-1. Who cannot afford open orders loses the newest that would open a position. With the safeguards,
-   only weak accounts do so at once, and all others when `review_orders` comes to them.
+1. Who cannot afford open orders loses the newest that would open a position. Weak accounts do
+   so at once, and all others when `review_orders` comes to them.
 2. Collateral is sold where the value is below 0.
 3. Who lacks maintenance margin, the weakest first, loses the orders in the market. One step of the
    position is offered in the book, then to backstop offers. The rest stays in the book.
 4. Who is hopeless cannot wait for that: step after step is offered, and what nobody takes at once
-   is deleveraged. With the safeguards neither can dust, which every update would offer again.
+   is deleveraged. Neither can dust, which every update would offer again.
 5. Debts are paid.
 
 A liquidation moves no mark, so one never causes the next. Nothing in here raises a fault.
@@ -76,7 +76,7 @@ class Liquidations:
         takes part in the auction."""
         for margin in in_order(margins):
             self._withdraw(margin)
-            if not self._clearing.is_safeguarded or _is_weak(margin):
+            if _is_weak(margin):
                 self.drop_orders(margin)
         weak = sorted(filter(_is_weak, margins), key=_weakness)
         for margin in weak:
@@ -131,9 +131,7 @@ class Liquidations:
 
     def _can_wait(self, margin: Margin) -> bool:
         """Whether a step of an account may rest in the book, if nobody takes it at once."""
-        if self._clearing.is_safeguarded and any(
-            margin.notional() < DUST_DOLLARS * item.terms.dollar for item in margin.positions
-        ):
+        if any(margin.notional() < DUST_DOLLARS * item.terms.dollar for item in margin.positions):
             return False
         return not is_hopeless(margin)
 

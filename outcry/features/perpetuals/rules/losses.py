@@ -7,8 +7,7 @@
 1. Its collateral: the insurance buys it, 5% below the mark.
 2. The insurance, but for one market no more in a day than a tenth of what it would have without
    that day's debts.
-3. Those who have gained, in proportion, and never below their maintenance margin. With the
-   safeguards see `gains`; without them it is the open profit of positions on the other side.
+3. Those who have gained, in proportion, and never below their maintenance margin. See `gains`.
 4. All who hold positions, in proportion to their value; then all margin. Never a free balance.
 
 Debts are cancelled first, and collected together. So nothing depends on who else is bankrupt, and
@@ -16,7 +15,7 @@ the sum of all values, which no price changes, is always enough.
 """
 
 from collections import Counter
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from typing import NamedTuple, TypeAlias
 
 from outcry.exchange.money.conservation import DAY_MS
@@ -37,7 +36,10 @@ _Side: TypeAlias = tuple[Contract, bool]  # and whether it is the long one
 
 
 class _Cause(NamedTuple):
-    """The `contract` in which an account needed most margin, and the `sides` that it was on."""
+    """The `contract` in which an account needed most margin, and the `sides` that it was on.
+
+    Debts with the same cause are collected as one.
+    """
 
     contract: Contract
     sides: tuple[_Side, ...]
@@ -57,7 +59,6 @@ class Losses:
         self._clearing = clearing
         self._emit = clearing.context.engine.emit
         self._causes: dict[Margin, _Cause] = {}
-        self._gains: dict[_Side, dict[Margin, int]] = {}  # of those on the other side
         self._purchases: Counter[Contract] = Counter()
 
     def begin_day(self, time_ms: int) -> None:
@@ -85,19 +86,12 @@ class Losses:
             self._emit(CollateralSold(margin.account.address, *sold))
 
     def foresee(self, margin: Margin) -> None:
-        """If an account has less than nothing, remember who has gained against it."""
+        """If an account has less than nothing, remember the cause of its debt."""
         step = next_step(margin) if margin.health()[0] < 0 else None
         if step is None:
             return
         sides = tuple((contract, margin.size(contract) > 0) for contract in margin.contracts())
         self._causes[margin] = _Cause(step.contract, sides)
-        for contract, is_long in sides:
-            if (contract, is_long) not in self._gains and not self._clearing.is_safeguarded:
-                self._gains[contract, is_long] = {
-                    other: max(0, held.size * contract.lot_worth - held.cost)
-                    for other, held in contract.holders.items()
-                    if (held.size > 0) != is_long
-                }
 
     def pay(self) -> None:
         """Cancel the debts of all who were foreseen, and have them and the purchases paid.
@@ -116,12 +110,12 @@ class Losses:
             paid = min(units, self._clearing.insured)
             self._clearing.take_from(self._clearing.insurance, paid)
             self._socialise(contract, units - paid)
-        for (contract, sides), debt in debts.items():
+        for (contract, _), debt in debts.items():
             debt -= self._insure(contract, min(debt, self._allowance(contract)))
             if debt:
-                debt -= self._share(contract, debt, self._profits(sides), "profit")
+                debt -= self._share(contract, debt, self._profits(), "profit")
             self._socialise(contract, debt)
-        self._causes, self._gains, self._purchases = {}, {}, Counter()
+        self._causes, self._purchases = {}, Counter()
         self._clearing.gains.end()
 
     def _allowance(self, contract: Contract) -> int:
@@ -141,12 +135,9 @@ class Losses:
             self._emit(InsurancePaid(clearing.insurance.address, contract.number, paid))
         return paid
 
-    def _profits(self, sides: Iterable[_Side]) -> dict[Margin, int]:
-        """What those can pay who have gained, against accounts on these sides."""
-        if self._clearing.is_safeguarded:
-            gains = self._clearing.gains.of_all()
-        else:
-            gains = sum((Counter(self._gains[side]) for side in sides), Counter())
+    def _profits(self) -> dict[Margin, int]:
+        """What each account can pay out of its gain since the previous marks."""
+        gains = self._clearing.gains.of_all()
         found = {}
         for margin in in_order(gains):
             value, needed = margin.standing()

@@ -93,9 +93,9 @@ class Contract:
         self.fee_ppm = max(terms.market.maker_ppm, terms.market.taker_ppm)
 
     def limits(self) -> RiskLimits | None:
-        """Return the present limits on its open interest; None before version 8 or a first mark."""
+        """Return the present limits on its open interest; None before the first mark."""
         clearing = self._clearing
-        if not clearing.has_risk_limits or not self.lot_worth:
+        if not self.lot_worth:
             return None
         markets = len(clearing.contracts)
         return limits_for(

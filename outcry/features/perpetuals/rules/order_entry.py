@@ -28,7 +28,6 @@ from outcry.features.perpetuals.rules.plan import (
     FOK_ORDERS_MAX,
     Party,
     Plan,
-    is_beyond_band,
     limit_key,
     taker_of,
 )
@@ -40,6 +39,7 @@ from outcry.features.perpetuals.rules.requirements import (
     exposures,
     free,
     gap_margin_note,
+    is_beyond_band,
     is_too_large,
     room_lots,
     without_price,
@@ -164,8 +164,6 @@ class OrderEntry:
 
     def lacks_makers(self, account: Account, action: Place) -> bool:
         """Whether a fill-or-kill order would be refused because of the orders that it meets."""
-        if not self._clearing.is_safeguarded:
-            return False
         action = self.cut(account, action)
         plan = Plan(self._clearing, self.contract, action.size)
         plan.match(taker_of(self._clearing.of(account), self.contract, action), action)
@@ -211,8 +209,7 @@ class OrderEntry:
             self._check_band(direction(action.side), action.price)
         self.check_margin(margin, action, price, leaving)
         plan = Plan(self._clearing, self.contract, action.size)
-        is_crossing = is_taking and action.price and action.lifetime is Lifetime.POST_ONLY
-        if is_crossing and self._clearing.is_safeguarded:
+        if is_taking and action.price and action.lifetime is Lifetime.POST_ONLY:
             plan.pass_untradable(action)
             if plan.steps:
                 return plan
@@ -326,7 +323,7 @@ class OrderEntry:
 
     def _check_band(self, way: int, price: int) -> None:
         """Raise `FarFromMark` if the price is outside the band around the mark price."""
-        if is_beyond_band(self._clearing, self.contract, way, price):
+        if is_beyond_band(self.contract, way, price):
             low, high = band(self.contract)
             raise FarFromMark(
                 f"{self._book.symbol} trades from {low} ticks of market {self._book.market} to "
@@ -364,7 +361,7 @@ class OrderEntry:
 
     def _why_not_rest(self, margin: Margin, rest: Place) -> str:
         """What is left of an order that met others was not judged at its own price so far."""
-        if is_beyond_band(self._clearing, self.contract, direction(rest.side), rest.price):
+        if is_beyond_band(self.contract, direction(rest.side), rest.price):
             return "band"
         try:
             self.check_margin(margin, rest, rest.price)
@@ -428,7 +425,7 @@ class OrderEntry:
 
     def _is_beyond_band(self, order: Order) -> bool:
         way = direction(order.level.side.side)
-        return is_beyond_band(self._clearing, self.contract, way, order.level.price)
+        return is_beyond_band(self.contract, way, order.level.price)
 
     def _finish(self, party: Party, action: Place, number: int, left: int, reason: str) -> None:
         """Let what is left of an order rest, unless there is a `reason` to close it."""
@@ -446,8 +443,7 @@ class OrderEntry:
             own.note(order)
         account.orders[market][number] = order
         account.open_count += 1
-        if self._clearing.is_safeguarded:
-            self._clearing.reviewed.setdefault(margin)
+        self._clearing.reviewed.setdefault(margin)
         if action.client_id:
             account.clients[market, action.client_id] = order
         if action.lifetime is Lifetime.IOC:

@@ -21,12 +21,13 @@ from outcry.features.perpetuals.rules.margin import Contract, Margin
 from outcry.features.perpetuals.rules.requirements import (
     after_trade,
     direction,
+    is_beyond_band,
     objection,
     within_band,
 )
 
 FOK_ORDERS_MAX: Final = 20  # that a fill-or-kill order may meet, as failing costs it nothing: E206
-MAKERS_MAX: Final = 500  # that any order may meet from version 8 on; its rest is cancelled
+MAKERS_MAX: Final = 500  # that any order may meet; its rest is cancelled
 ROUND_UP: Final = PPM - 1  # the first carry of an order: its fees are rounded up, once
 CAP: Final = "cap"  # why an order ends that would take the open interest above its cap
 
@@ -197,16 +198,11 @@ class Plan:
         """Why one side may not trade, as the reason for which its order ends; else empty."""
         if party.forced:
             return _recovered(before, after) if party.rests else ""
-        if is_beyond_band(self._clearing, self._contract, party.direction, price):
+        if is_beyond_band(self._contract, party.direction, price):
             return "band"
         if 2 * fee > self._held:  # a price update has left debts, and they come first
             return "margin"
         return objection(before, after, self._contract, price, open_lots)
-
-
-def is_beyond_band(clearing: Clearinghouse, contract: Contract, way: int, price: int) -> bool:
-    """Whether the safeguards forbid a purchase (`way` 1) or a sale (-1) at this price."""
-    return clearing.is_safeguarded and within_band(contract, way, price) != price
 
 
 def taker_of(margin: Margin, contract: Contract, action: Place) -> Party:

@@ -5,7 +5,10 @@ Accounts are given by their index, contracts by the number of their market.
 Sums that no balance bounds are `Wide`: signed, big-endian, in as many bytes as they take.
 """
 
-from typing import TypeAlias
+from collections.abc import Mapping
+from typing import Any, TypeAlias
+
+from msgspec.structs import replace
 
 from outcry.features.perpetuals.rules.backstops import BackstopRecord
 from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
@@ -15,6 +18,7 @@ from outcry.features.perpetuals.rules.margin import Contract, Margin, Position
 from outcry.features.perpetuals.rules.markets import PerpetualMarket
 from outcry.features.perpetuals.rules.order_entry import reducing_orders
 from outcry.primitives.codec import Bytes32, Record, Unsigned
+from outcry.primitives.sections import Section, decode, encode
 
 Wide: TypeAlias = bytes
 
@@ -88,8 +92,9 @@ class LossesRecord(Record):
 class PerpetualsRecord(Record):
     """The stored state of `Perpetuals`.
 
-    `offered` are the orders of liquidations, as (account, market, number), and `leaving` the
-    accounts that a request closes.
+    `offered` are the orders of liquidations, as (account, market, number), `leaving` the accounts
+    that a request closes, and `reviewed` those with orders. In the last two lists, the account
+    whose turn is next comes first.
     """
 
     is_listed: bool
@@ -99,6 +104,16 @@ class PerpetualsRecord(Record):
     offered: list[tuple[Unsigned, Unsigned, Unsigned]]
     leaving: list[tuple[Unsigned, Bytes32]]
     losses: LossesRecord
+    reviewed: list[Unsigned]
+
+
+def with_turns(sections: Mapping[str, Section]) -> PerpetualsRecord:
+    """Read format 1, which has the order of turns in the section "safeguards"."""
+    reviewed, turns = decode(sections["safeguards"].data, tuple[list[Unsigned], list[Unsigned]])
+    fields = decode(sections["perpetuals"].data, list[Any])
+    record = decode(encode([*fields, reviewed]), PerpetualsRecord)
+    requests = dict(record.leaving)
+    return replace(record, leaving=[(index, requests[index]) for index in turns])
 
 
 def contract_record(market: PerpetualMarket) -> ContractRecord:

@@ -2,9 +2,9 @@
 
 The price is that of all auctions, see `exchange.matching.auctions`; both sides pay the maker's fee.
 An order whose account cannot afford its trade ends. If orders still cross after that, they meet at
-the price that is found for them; in the end, at the one that is nearest to the mark. With the
-safeguards, a limit beyond the band counts as its edge, and an order that its account could not
-afford at that limit does not count for the price.
+the price that is found for them; in the end, at the one that is nearest to the mark. A limit beyond
+the band counts as its edge, and an order that its account could not afford at that limit does not
+count for the price.
 """
 
 from collections.abc import Iterator
@@ -74,13 +74,10 @@ def _crossings(book: Book, most: int) -> Iterator[_Crossing]:
 def _levels(
     clearing: Clearinghouse, contract: Contract, side: BookSide
 ) -> Iterator[tuple[int, int]]:
-    def limit(price: int) -> int:
-        return (
-            within_band(contract, direction(side.side), price) if clearing.is_safeguarded else price
-        )
-
-    found = tradable_lots(clearing, contract, side)
-    offered = ((limit(order.level.price), lots) for order, lots in found if lots)
+    found, way = tradable_lots(clearing, contract, side), direction(side.side)
+    offered = (
+        (within_band(contract, way, order.level.price), lots) for order, lots in found if lots
+    )
     for price, orders in groupby(offered, key=lambda item: item[0]):
         yield price, sum(lots for _, lots in orders)
 

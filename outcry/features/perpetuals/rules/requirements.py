@@ -21,7 +21,7 @@ from outcry.exchange.types.genesis import PPM
 from outcry.features.perpetuals.rules.margin import Contract, Margin, up
 from outcry.features.perpetuals.rules.risk_limits import GAP_PPM
 
-BAND_PPM: Final = 50_000  # no trade is further from the mark; before version 6, none that closes
+BAND_PPM: Final = 50_000  # no trade is further from the mark
 STAYING_PPM: Final = 100_000  # of the value of all positions, when money is taken out
 OPEN_INTEREST_UNITS_MAX: Final = 10**16  # of a market; no trade opens more: E248
 
@@ -34,7 +34,7 @@ def direction(side: Side) -> int:
 
 
 def band(contract: Contract) -> tuple[int, int]:
-    """The lowest price at which a long position is closed, and the highest for a short one."""
+    """The lowest price at which anybody sells, and the highest at which anybody buys."""
     width = contract.mark * BAND_PPM // PPM
     return contract.mark - width, contract.mark + width
 
@@ -43,6 +43,11 @@ def within_band(contract: Contract, way: int, price: int) -> int:
     """The limit of a purchase (`way` 1) or a sale (-1), but no worse than the band allows."""
     low, high = band(contract)
     return min(price, high) if way > 0 else max(price, low)
+
+
+def is_beyond_band(contract: Contract, way: int, price: int) -> bool:
+    """Whether the band forbids a purchase (`way` 1) or a sale (-1) at this price."""
+    return within_band(contract, way, price) != price
 
 
 @dataclass(slots=True)
@@ -100,14 +105,6 @@ def exposures(
             for order in orders:
                 exposure.count_open(contract, order)
     return found
-
-
-def any_opens(margin: Margin, orders: Exposures) -> bool:
-    """Whether there is an order among them that the account could lose for lack of margin."""
-    for contract, exposure in orders.items():
-        if exposure.opens(margin, contract, _BUY) or exposure.opens(margin, contract, Side.SELL):
-            return True
-    return False
 
 
 def need(margin: Margin, contract: Contract, lots: int) -> int:
@@ -208,9 +205,6 @@ def objection(before: Margin, after: Margin, contract: Contract, price: int, ope
         if is_too_large(contract, new, open_lots) or value < 0:
             return "margin"
         return "" if free(after, {}, {contract: open_lots}) >= 0 else "margin"
-    low, high = band(contract)
-    if price < low if new < old else price > high:
-        return "band"
     equity, (had, needed) = value + after.backing(), before.health()
     return "" if value >= 0 and (equity >= needs or equity * needed >= had * needs) else "margin"
 

@@ -1,4 +1,4 @@
-"""The limits on a market's open interest, which follow the insurance fund from version 8 on.
+"""The limits on a market's open interest, which follow the insurance fund.
 
     budget     the market's part of the fund
     threshold  the open interest that loses the budget in a gap; above it, an account that increases

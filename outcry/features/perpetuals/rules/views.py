@@ -22,7 +22,7 @@ class PerpetualView:
     open_lots       of all long positions together
     waiting         accounts with a position here that lack maintenance margin
     posted          lots of its collateral in all margins
-    limits          on the open interest; None before version 8 or a first mark
+    limits          on the open interest; None before the first mark
     """
 
     market: int

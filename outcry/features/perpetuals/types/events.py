@@ -154,8 +154,8 @@ class InsurancePaid(Event, tag=94, gc=False):
 class LossShared(Event, tag=95, gc=False):
     """An account has paid `units` of what the insurance could not.
 
-    reason  profit      out of what it has gained since the previous marks; before version 6, out of
-                        its open profit against a bankrupt
+    reason  profit      out of what it has gained since the previous marks; in blocks before
+                        version 6, out of its open profit against a bankrupt
             socialised  in proportion to the value of its margin
     """
 

@@ -63,9 +63,8 @@ class PerpetualView(msgspec.Struct, frozen=True):
     `rate_ppm` is the funding for eight hours that longs pay shorts, in one instalment each minute
     up to block time `rate_until_ms`. `next_rate_ppm` follows then, if the premium stays as it was.
     `open_interest` are the lots of all long positions. `waiting_liquidations` counts the accounts
-    with a position here that lack maintenance margin. `limits` is null before version 8 of the
-    protocol, and before the first mark. If `is_slow`, the index may rest on prices from the EVM
-    chain, and lag other exchanges by minutes.
+    with a position here that lack maintenance margin. `limits` is null before the first mark. If
+    `is_slow`, the index may rest on prices from the EVM chain, and lag other exchanges by minutes.
     """
 
     id: Number
@@ -95,7 +94,7 @@ class PerpetualView(msgspec.Struct, frozen=True):
 
 
 class Perpetuals(msgspec.Struct, frozen=True):
-    """All perpetual markets after the block at `height`; none before version 3 of the protocol."""
+    """All perpetual markets after the block at `height`; none without a dollar token."""
 
     height: Number
     time_ms: Number

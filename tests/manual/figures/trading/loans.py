@@ -39,8 +39,7 @@ FIGURES = [
     f"down to {sale.FIRST_DISCOUNT_PPM // 10_000}% below the price, and each time "
     f"{sale.LOWER_PERCENT}% lower",
     f"A bid has {sale.BID_DOLLARS_MIN} dollars or more",
-    f"room for {sale.FIRM_BIDS_ITEMS_MAX} bids",
-    f"at most {sale.BIDS_ITEMS_MAX} bids",
+    f"room for {sale.BIDS_ITEMS_MAX} bids",
     f"nothing for {discovery.TURN_MS // 1_000} seconds",
     f"waits {discovery.ALONE_MS // 1_000} seconds for a second one unless its health is below "
     f"{discovery.ALONE_HEALTH_PERCENT_MIN}%",
