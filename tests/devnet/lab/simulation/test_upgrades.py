@@ -1,7 +1,6 @@
 """Validators get a newer program one after the other, and the network goes on as one."""
 
 from collections import defaultdict
-from dataclasses import replace
 
 import msgspec
 import pytest
@@ -9,7 +8,7 @@ import pytest
 from outcry.consensus import Broadcast, Kind
 from outcry.devnet.lab.simulation.full.fleet import TRADERS
 from outcry.devnet.lab.simulation.node import ProcessEnded
-from outcry.exchange import Exchange
+from outcry.node.execution.executor import Execution
 from outcry.node.upgrade.versions import KNOWN
 from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from tests.devnet.lab.simulation.test_full_node import Cluster
@@ -63,15 +62,14 @@ class Upgraded(Cluster):
 
 @pytest.fixture(autouse=True)
 def versions(monkeypatch):
-    """By height, all versions by which anybody has executed its block. The exchange does not know
-    the later ones: here they change nothing."""
-    found, apply = defaultdict(set), Exchange.apply
+    """By height, all versions by which anybody has executed its block; they change no rule."""
+    found, apply = defaultdict(set), Execution._apply
 
-    def noted(self, block):
-        found[block.height].add(block.version)
-        return apply(self, replace(block, version=PROTOCOL_VERSION))
+    def noted(self, block, *given):
+        found[block.height].add(self.upgrades.version)
+        return apply(self, block, *given)
 
-    monkeypatch.setattr(Exchange, "apply", noted)
+    monkeypatch.setattr(Execution, "_apply", noted)
     return found
 
 
