@@ -4,19 +4,19 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+import trio
 
-from outcry.client import Lifetime, OrderRejected, Trader
+from outcry.client import Lifetime, Trader
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.plan import Plan
 from tests.devnet.faults.test_recovery import connected, take_out
 from tests.devnet.scenarios import together
-from tests.devnet.test_upgrading import WAIT_S, assert_one_history, wait_for
+from tests.devnet.test_upgrading import WAIT_S, assert_one_history, status
 from tests.released.stored_network import unpack
 
 pytestmark = [pytest.mark.cluster, pytest.mark.long]
 
 FAILED_HEIGHT = 91
-EARLY, LATE = ("v0", "v1", "v2"), "v3"  # three of four are a quorum, but cannot start a version
 
 
 @pytest.fixture
@@ -32,26 +32,14 @@ async def follow_the_volume(trader: Trader) -> None:
     await trader.confirm(await trader.batch([trader.participate(order, 10)]), deadline_s=WAIT_S)
 
 
-async def test_a_halted_network_goes_on_with_a_pause_which_version_6_ends(cluster: Cluster) -> None:
-    for name in EARLY:
-        cluster.start_node(name, wait=False)
-    for name in EARLY:
-        found = await wait_for(cluster, name, lambda one: one["ready"] and one["paused"])
-        assert [(one["name"], one["height"]) for one in found["paused"]] == [
-            ("Participate", FAILED_HEIGHT)
-        ]
+async def test_a_halted_network_goes_on_and_its_pause_ends(cluster: Cluster) -> None:
+    await trio.to_thread.run_sync(cluster.start_nodes)
+    assert '"event": "block_recovered"' in cluster.log("v0").read_text()
+    assert (await status(cluster, "v0"))["paused"] == []
     async with connected(cluster, 0) as alice, connected(cluster, 2) as carol:
         for trader in (alice, carol):
             await trader.confirm(await trader.authorize(), deadline_s=WAIT_S)
         (fill,) = await carol.fills("XOM-USD")
         assert (fill.height, fill.price, fill.size) == (FAILED_HEIGHT, 101, 2)
-        with pytest.raises(OrderRejected) as refused:
-            await follow_the_volume(alice)
-        assert refused.value.code == "E277"
-        await take_out(carol)
-
-        cluster.start_node(LATE, wait=False)
-        found = await wait_for(cluster, "v0", lambda one: one["protocol"]["version"] >= 6)
-        assert found["paused"] == []
         await together(follow_the_volume(alice), take_out(carol))
     await assert_one_history(cluster)

@@ -4,7 +4,7 @@ import subprocess
 import sys
 from collections import Counter
 from contextlib import suppress
-from itertools import count, pairwise
+from itertools import count, cycle, islice, pairwise
 
 import httpx
 import pytest
@@ -22,6 +22,7 @@ from outcry.devnet.wiring import Wiring
 from outcry.exchange import envelope_id
 from outcry.node.genesis.document import load_genesis
 from outcry.node.upgrade.predecessor import install_predecessor
+from outcry.primitives.faults import Fault
 from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from tests.devnet.scenarios import until
 from tests.devnet.test_upgrading import assert_one_history, replace, status, wait_for
@@ -83,24 +84,34 @@ class Load:
     async def run(self, task_status):
         state, network = self._cluster.state, self._genesis.network_id()
         await fund(self._http, state, self._genesis, self._accounts, print)
-        async with Viewer.connect(state.nodes[0].api) as viewer:
-            group = await viewer.seal_group()  # the validators keep their keys throughout
+        async with (
+            Viewer.connect([node.api for node in state.nodes]) as viewer,
+            trio.open_nursery() as nursery,
+        ):
             last_valid = (await viewer.status()).height + LIFETIME_HEIGHTS
-        task_status.started()
-        numbers = count()
-        async with trio.open_nursery() as nursery:
-            for turn in count():
+            self._group = await viewer.seal_group()
+            nursery.start_soon(self._renew_group, viewer)
+            task_status.started()
+            numbers, targets = count(), cycle(node.api for node in state.nodes)
+            while not self._is_ending:
                 wires = [
-                    make_envelope(network, self._accounts, next(numbers), 1, last_valid, group)
-                    for _ in range(ORDERS_PER_SECOND // PACKS_PER_SECOND)
+                    make_envelope(network, self._accounts, number, 1, last_valid, self._group)
+                    for number in islice(numbers, ORDERS_PER_SECOND // PACKS_PER_SECOND)
                 ]
-                nursery.start_soon(self._send, state.nodes[turn % len(state.nodes)].api, wires)
+                nursery.start_soon(self._send, next(targets), wires)
                 await trio.sleep(1 / PACKS_PER_SECOND)
-                if self._is_ending:
-                    return
 
     def end(self):
         self._is_ending = True
+
+    async def count_accepted(self):
+        return len(self.accepted)
+
+    async def _renew_group(self, viewer):
+        while not self._is_ending:
+            with suppress(Fault):  # all nodes may be away
+                self._group = await viewer.seal_group()
+            await trio.sleep(1)
 
     async def _send(self, api, wires):
         with suppress(httpx.HTTPError):
@@ -157,7 +168,7 @@ async def test_no_order_is_lost_or_doubled_although_one_validator_is_late_and_on
             first = (await status(cluster, "v0"))["height"]
             await change_over(cluster, release)
             before = len(load.accepted)
-            await until(trio.lowlevel.checkpoint, lambda _: len(load.accepted) > before)
+            await until(load.count_accepted, lambda found: found > before)
             load.end()
 
         blocks = []

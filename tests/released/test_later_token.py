@@ -1,7 +1,6 @@
 """A network that was founded without later tokens takes one."""
 
 import pytest
-import trio
 
 from outcry.client.synchronous import Trader
 from outcry.devnet.creation import DOLLAR_TOKEN, STAKE_TOKEN
@@ -11,7 +10,7 @@ from outcry.node.genesis.document import deployment_of
 from outcry.settlement import Deployer, dev_key
 from tests.features.tokens import journey
 from tests.released.stored_network import unpack
-from tests.released.test_network import reach_the_newest_version, running
+from tests.released.test_network import running
 from tests.waiting import wait_until
 
 FUNDS_UNITS = 10**12  # for the fee, the bond of a market, and the pool
@@ -23,7 +22,6 @@ FUNDS_UNITS = 10**12  # for the fee, the bond of a market, and the pool
 def test_a_token_is_registered_deposited_traded_through_its_pool_and_withdrawn(tmp_path):
     stored, folder = unpack("f3b2682", tmp_path), tmp_path / "network"
     with running(folder) as up:
-        trio.run(reach_the_newest_version, up["nodes"][0])
         url, evm = up["nodes"][0]["api"], Layout(folder).load().evm
         with (
             Trader.connect(url, stored.wallet("alice"), evm=evm) as alice,

@@ -29,7 +29,7 @@ from tests.released.stored_network import FIRST_RELEASE, HERE, RELEASES, StoredN
 from tests.sizes import sized
 
 ROOT = Path(__file__).resolve().parents[2]
-START_TIMEOUT_S = 420  # with --proven, it includes a deployment and the epochs of an upgrade
+START_TIMEOUT_S = 900  # it includes the epochs of an upgrade, and with --proven a deployment
 LEGACY_SEATS = 32
 MARKET = "XOM-USD"
 PRICES = {"1b100bd": Decimal("1.047")}  # between the bid and the ask of a stored pool
@@ -48,7 +48,7 @@ def outcry(*words: str | Path) -> None:
 
 @contextmanager
 def running(directory: Path, *options: str) -> Iterator[dict[str, Any]]:
-    """The network in `directory`, as `outcry devnet up` describes it."""
+    """The network in `directory` once it has upgraded, as `outcry devnet up` describes it."""
     told = directory / "up.json"
     try:
         outcry("devnet", "up", "--dir", directory, "--detach", "--json", told, *options)
@@ -77,7 +77,7 @@ async def place_an_order(stored: StoredNetwork, node: dict[str, Any]) -> None:
         await trader.wait_executed((await trader.buy(MARKET, "1", "0.5")).id)
 
 
-async def reach_the_newest_version(node: dict[str, Any]) -> None:
+async def check_elections(node: dict[str, Any]) -> None:
     """Check that the counts of ballots keep all validators."""
     async with Viewer.connect(node["api"]) as viewer:
         before = (await viewer.validators()).in_force
@@ -154,8 +154,7 @@ def test_a_stored_network_reaches_the_newest_version_and_its_people_trade_and_wi
         cluster.prepare(Plan())
         deploy_proven(cluster.layout, ProvenPlan(block_s=5))  # so one prover mostly has all slots
     with running(tmp_path / "network") as up:
-        assert lost(*holdings(stored, up)) == []
-        trio.run(reach_the_newest_version, up["nodes"][0])
+        trio.run(check_elections, up["nodes"][0])
         assert lost(*holdings(stored, up)) == []
         trio.run(trade_and_withdraw, stored, up["nodes"][0])
         # The first has another vault than a devnet, and the last has stored a proven market.
