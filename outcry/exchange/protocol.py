@@ -82,7 +82,6 @@ from outcry.features.moderation.rules import LeaseDeclines, Moderation
 from outcry.features.names.rules import Names
 from outcry.features.notes.rules import Notes
 from outcry.features.notes.rules.key_lease import KeyLease
-from outcry.features.notes.rules.long_log import LongLog
 from outcry.features.outcomes.rules import Outcomes
 from outcry.features.parts.rules import RulesPart
 from outcry.features.perpetuals.rules.atomic_orders import AtomicOrders
@@ -164,7 +163,6 @@ _PLACED: Final[tuple[type[Feature], ...]] = (
     Groups,
     Tokens,
     PerpetualListings,
-    LongLog,
     KeyLease,
     Pricing,
     Credentials,

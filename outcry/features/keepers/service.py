@@ -35,18 +35,19 @@ class KeepersService(Service):
         node.downloads.keepers_of = self._addresses
         if storage is not None:
             storage.downloads.keepers_of = self._addresses
-            if (keepers := node.exchange.context.get(Keepers)) is not None:
-                self._follow_arc(keepers, storage)
+            self._follow_arc(node.exchange.context.the(Keepers), storage)
 
     async def run(self) -> None:
         storage, handled_ms = self._node.service(LeasesService).storage, 0
-        while storage is not None:
+        if storage is None:
+            return
+        keepers = self._node.exchange.context.the(Keepers)
+        while True:
             await next_tick(LOOK_S)
-            if (keepers := self._node.exchange.context.get(Keepers)) is not None:
-                self._follow_arc(keepers, storage)
-                if handled_ms != keepers.deadline_ms:
-                    handled_ms = keepers.deadline_ms
-                    await self._answer(keepers, storage)
+            self._follow_arc(keepers, storage)
+            if handled_ms != keepers.deadline_ms:
+                handled_ms = keepers.deadline_ms
+                await self._answer(keepers, storage)
 
     def _addresses(self, cid: bytes) -> dict[str, str]:
         """The keepers of a file. Without attesters, every node is connected to them anyway."""

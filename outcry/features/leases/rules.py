@@ -3,7 +3,7 @@
     leases.act(ActionContext(account, Lease(cid, size, pieces, epochs), source, position))
     leases.begin_epoch(epoch)                 # some end
     leases.give_keys(beacon)                  # once in each: to those that came since
-    leases.at(number % len(leases))           # one of them, by its place
+    leases.pick(draws)                        # those that validators are asked for
 
 The exchange never sees a file. It knows its name, its size and the root of the tree over its pieces
 (`primitives.ipfs.pieces`), so that anybody can check who still has it. Which validators keep a file

@@ -15,13 +15,13 @@ if TYPE_CHECKING:
     from outcry.features.notes import client, rules
     from outcry.features.notes.cli import devnet, doctor, exits, private
     from outcry.features.notes.client import moving
-    from outcry.features.notes.rules import key_lease, long_log
+    from outcry.features.notes.rules import key_lease
     from outcry.features.notes.service import account_events, ledger, routes, service, settings
 else:
     import_on_demand(__name__)
 
 FEATURE = Declaration(
-    RulesPart(classes=lambda: [rules.Notes, long_log.LongLog, key_lease.KeyLease]),
+    RulesPart(classes=lambda: [rules.Notes, key_lease.KeyLease]),
     DataPart(
         settings=lambda: [("pool", settings.PoolSection)],
         ledger_sources=lambda: [ledger.ShieldingSource()],

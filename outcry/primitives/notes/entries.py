@@ -30,8 +30,8 @@ from outcry.primitives.notes.operations import (
 SHIELD_BOX_BYTES: Final = 64
 BOX_BYTES: Final = 256
 ENTRY_BYTES_MAX: Final = 1_536  # longer: refused with E002
-KEPT_LEAVES_MAX: Final = 1 << 22  # up to protocol 6; then E128, and only whole notes are withdrawn
-LONG_LEAVES_MAX: Final = (1 << 30) - (1 << 26)  # from 7 on; the rest of the tree is spare for exits
+# Beyond this, E128, and only whole notes are withdrawn. The rest of the tree is spare for exits.
+USABLE_LEAVES_MAX: Final = (1 << 30) - (1 << 26)
 EMPTY_LOG: Final = bytes(32)
 NO_RECIPIENT: Final = bytes(20)
 NO_NOTES: Final = b"no notes".ljust(BOX_BYTES, b"\x00")

@@ -17,7 +17,7 @@ SMALL_LIMITS = """
 from outcry.features.loans.rules import spare as _spare
 from outcry.features.notes.rules import feature as _notes
 
-_notes.LONG_LEAVES_MAX = 10  # two shieldings, one lender, one position
+_notes.USABLE_LEAVES_MAX = 10  # two shieldings, one lender, one position
 _spare.USUAL_FEE_ITEMS_MAX = _spare.DOUBLING_ITEMS = 1
 """
 

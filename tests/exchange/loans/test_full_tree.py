@@ -25,7 +25,7 @@ def fill(monkeypatch):
     pay the usual fee, and it then doubles with every second."""
 
     def fill(world):
-        monkeypatch.setattr(feature, "LONG_LEAVES_MAX", world.notes.log.leaves)
+        monkeypatch.setattr(feature, "USABLE_LEAVES_MAX", world.notes.log.leaves)
         for name in "CLASS_ITEMS_MAX", "USUAL_FEE_ITEMS_MAX", "DOUBLING_ITEMS":
             monkeypatch.setattr(spare, name, 2)
         return world

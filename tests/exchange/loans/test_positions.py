@@ -185,7 +185,7 @@ def test_without_a_good_price_owners_add_and_repay_and_take_out_only_without_deb
 def test_a_full_tree_still_lets_money_out_of_loans():
     world = lent()
     alice = world.borrower(1_000, ETH=1)
-    with patch.object(feature, "LONG_LEAVES_MAX", world.notes.log.leaves):
+    with patch.object(feature, "USABLE_LEAVES_MAX", world.notes.log.leaves):
         assert world.refusal(alice.borrowing(100)) == TreeFull.code
         alice.borrow(-500)
         alice.pledge(ETH=0.1)

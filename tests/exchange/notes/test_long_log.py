@@ -43,7 +43,7 @@ def on_disk(tmp_path, monkeypatch):
 
 
 def test_the_tree_takes_leaves_up_to_its_size(monkeypatch):
-    monkeypatch.setattr(feature, "LONG_LEAVES_MAX", 4)
+    monkeypatch.setattr(feature, "USABLE_LEAVES_MAX", 4)
     world = filled()
     assert codes(world.carry(world.spend(), world.spend())) == [TreeFull.code]
     assert world.notes.log.leaves == 4
@@ -62,7 +62,7 @@ def test_disk_and_memory_give_the_same_state(on_disk):
 def test_a_snapshot_has_nullifiers_and_former_roots_outside_its_records():
     world = with_payment()
     world.carry(used := world.spend())
-    assert world.notes.record().log.entries == world.notes.record().roots == []
+    assert used.nullifiers[0] not in sections.encode(world.notes.record())
     world.exchange = restored(world.exchange, take(world.exchange))
     spends = used, world.spend(root=used.root), world.spend(root=bytes(32))
     assert codes(world.carry(*spends)) == [NoteSpent.code, RootUnknown.code]

@@ -164,12 +164,12 @@ def test_a_tree_of_ones_own_is_refused():
 
 def test_a_full_tree_takes_no_notes_and_lets_whole_ones_out():
     world = filled()
-    with patch.object(feature, "LONG_LEAVES_MAX", 5):
+    with patch.object(feature, "USABLE_LEAVES_MAX", 5):
         assert codes(world.carry(world.spend())) == []
         world.refuses(world.bob, world.spend(), errors.TreeFull)
         assert codes(world.fill()) == []
         world.refuses(world.alice, world.shield(1), errors.TreeFull)
-    with patch.object(feature, "LONG_LEAVES_MAX", 4):  # liquidations go beyond it
+    with patch.object(feature, "USABLE_LEAVES_MAX", 4):  # liquidations go beyond it
         assert codes(world.carry(world.spend(900, STRANGER, box=NO_NOTES))) == []
     assert world.notes.view().leaves == 5
 

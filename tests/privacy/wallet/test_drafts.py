@@ -8,7 +8,7 @@ from outcry.features.notes.lib.faults import MemoTooLong, NoteGone, NotEnough, N
 from outcry.features.notes.lib.keys import PrivateAddress
 from outcry.features.notes.lib.planning import Payment, Step, Withdrawal
 from outcry.features.notes.lib.wallet import Wallet
-from outcry.primitives.notes.entries import KEPT_LEAVES_MAX, NO_NOTES, NO_RECIPIENT
+from outcry.primitives.notes.entries import NO_NOTES, NO_RECIPIENT, USABLE_LEAVES_MAX
 from outcry.privacy.statements import TRANSACTION
 from tests.privacy.wallet.log import CARRIAGE, FEE, NETWORK, NO_PROOF
 
@@ -83,10 +83,9 @@ def test_from_a_full_tree_whole_notes_are_withdrawn_without_new_leaves(log, ann,
     ann.shield(10)
     step = Step(0, [0], FEE, Withdrawal(0, 10 - FEE, b"R" * 20))
     assert ann.draft(step).box != NO_NOTES
-    monkeypatch.setattr(Wallet, "leaves", KEPT_LEAVES_MAX - 2)
-    with monkeypatch.context() as later:
-        later.setattr(ann.wallet, "leaves_max", 2 * KEPT_LEAVES_MAX)
-        assert ann.draft(step).box != NO_NOTES
+    monkeypatch.setattr(Wallet, "leaves", USABLE_LEAVES_MAX - 3)
+    assert ann.draft(step).box != NO_NOTES
+    monkeypatch.setattr(Wallet, "leaves", USABLE_LEAVES_MAX - 2)
     action, root = ann.draft(step).spend(NO_PROOF), ann.wallet.root
     log.spend(action)
     assert (action.box, ann.wallet.root, ann.wallet.balances()) == (NO_NOTES, root, {})

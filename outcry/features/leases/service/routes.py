@@ -67,8 +67,8 @@ async def _views(call: Call[Any, Nothing], found: list[LeasedFile]) -> list[Leas
     epoch, decliners = leases.epoch, {item: set(leases.decliners(item.number)) for item in found}
     timed = {item.number: leases.ends_ms[item.number] for item in found if item.last == TIMED}
     ends_ms, epoch_ms = await node.service(Validators).ends_ms(), later_epochs_ms(node)
-    keepers = node.exchange.context.get(Keepers)
-    attesters = {item: keepers.of(item.key)[:COPIES_MAX] if keepers else [] for item in found}
+    keepers = node.exchange.context.the(Keepers)
+    attesters = {item: keepers.of(item.key)[:COPIES_MAX] for item in found}
 
     def view(item: LeasedFile) -> LeaseView:
         last = epoch if item.last == UNENDING else item.last

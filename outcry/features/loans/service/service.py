@@ -69,12 +69,12 @@ class LoansService(Service):
 
     async def run(self) -> None:
         """Until cancelled."""
-        node = self._node
         if not self._is_called_for():
             return
+        loans = self._node.exchange.context.the(Loans)
         async with trio.open_nursery() as nursery:
             nursery.start_soon(self._blocks.run)
-            while (loans := node.exchange.loans) is None or not loans.lenders.supply:
+            while not loans.lenders.supply:
                 await self._blocks.next()
             if self._account is None:
                 meaning = "its EVM key is with a signer, so it neither vouches nor liquidates"

@@ -23,9 +23,9 @@ class Declining(Service):
     def _report(self) -> None:
         node = self._node
         storage, operator = node.service(LeasesService).storage, node.reports.operator
-        declines = node.exchange.context.get(LeaseDeclines)
-        if storage is None or declines is None or operator is None:
+        if storage is None or operator is None:
             return
+        declines = node.exchange.context.the(LeaseDeclines)
         allowed = (one for one in storage.to_withdraw if declines.can_withdraw(operator, one))
         withdrawn = sorted(islice(allowed, REPORTED_LEASES_MAX))
         declined = sorted(islice(storage.to_decline, REPORTED_LEASES_MAX))

@@ -13,7 +13,7 @@ from outcry.features.notes.lib.faults import WalletUnreadable
 from outcry.features.notes.lib.keys import ViewingKey
 from outcry.features.notes.lib.wallet import Wallet
 from outcry.features.notes.types.responses import PoolView
-from outcry.primitives.notes.entries import KEPT_LEAVES_MAX, decode_entry
+from outcry.primitives.notes.entries import decode_entry
 
 
 class Holdings:
@@ -52,7 +52,6 @@ class Holdings:
             if self._wallet.running != self.pool.running:  # it was saved from a longer log
                 self._wallet = Wallet(self._viewing)
                 await self._scan(self._wallet)
-            self._wallet.leaves_max = max(self.view.leaves_max, KEPT_LEAVES_MAX)
             yield self._wallet
 
     async def trail(self) -> Trail:

@@ -34,7 +34,7 @@ from outcry.features.notes.lib.wallet import Wallet
 from outcry.features.notes.types.actions import Shield, Spend
 from outcry.primitives.bn254.field import from_word, to_word
 from outcry.primitives.notes.claims import TransactionClaim, operation_context, payment_context
-from outcry.primitives.notes.entries import NO_NOTES, NO_RECIPIENT
+from outcry.primitives.notes.entries import NO_NOTES, NO_RECIPIENT, USABLE_LEAVES_MAX
 from outcry.primitives.notes.formulas import NO_ORIGIN, address_of, origin_of
 from outcry.primitives.notes.operations import Change, Conversion, LoanOperation
 from outcry.privacy.statements import (
@@ -135,7 +135,7 @@ def draft(
     seed = entropy(boxes.SEED_BYTES)
     stub = boxes.Stub(seed, payment.payee, covered - sent, common_origin(notes))
     box, randomness = boxes.seal_spending(key.viewing, stub, payment.units, payment.memo)
-    if not (stub.change or payment.units) and wallet.leaves + _LEAVES_PER_PROOF > wallet.leaves_max:
+    if not (stub.change or payment.units) and wallet.leaves + _LEAVES_PER_PROOF > USABLE_LEAVES_MAX:
         box = NO_NOTES
     paid = MadeNote(payment.units, NO_ORIGIN, address_of(from_word(stub.payee.owner), randomness))
     secrets = _secrets(wallet, key, notes, paid, stub)

@@ -27,7 +27,6 @@ from outcry.primitives import codec
 from outcry.primitives.bn254.field import from_word, is_scalar, to_word
 from outcry.primitives.notes.entries import (
     EMPTY_LOG,
-    KEPT_LEAVES_MAX,
     Dealing,
     FundTrade,
     PoolEntry,
@@ -63,12 +62,11 @@ class _Saved(codec.Record):
 class Wallet:
     """A shielded wallet's state: what the first `entries` of the log hold for one key.
 
-    They have the hash `running`. With `leaves_max` leaves the network's tree is full.
+    They have the hash `running`.
     """
 
     def __init__(self, viewing: ViewingKey) -> None:
         self.viewing = viewing
-        self.leaves_max = KEPT_LEAVES_MAX
         self.entries = 0
         self.running = EMPTY_LOG
         self.history: list[Movement] = []

@@ -16,8 +16,8 @@ limits follow from the log and from the blocks.
 """
 
 from collections import Counter
-from collections.abc import Iterable, Sequence
-from typing import Final
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, Final
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Admitted, Refused
@@ -32,7 +32,6 @@ from outcry.exchange.types.genesis import ExchangeGenesis, PoolTerms
 from outcry.exchange.views import PoolView
 from outcry.features.notes.rules.limits import DAY_PARTS, Rate, exempt
 from outcry.features.notes.rules.log import Log, LogRecord, LogSummary, Roots
-from outcry.features.notes.rules.long_log import LongLog
 from outcry.features.notes.rules.proofs import Check
 from outcry.features.notes.rules.publishing import Publisher
 from outcry.features.notes.rules.verifying import Case, Verifier
@@ -51,19 +50,13 @@ from outcry.features.notes.types.errors import (
 )
 from outcry.features.notes.types.events import Carried, Shielded, Unshielded
 from outcry.primitives.bn254.field import SCALAR_BYTES, is_scalar
-from outcry.primitives.codec import Bytes32, Record, Unsigned
+from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.evm.pool_commitment import PoolCommitment
 from outcry.primitives.faults import RemoteFault
-from outcry.primitives.notes.entries import (
-    KEPT_LEAVES_MAX,
-    LONG_LEAVES_MAX,
-    NO_NOTES,
-    NO_RECIPIENT,
-    Shielding,
-)
+from outcry.primitives.notes.entries import NO_NOTES, NO_RECIPIENT, USABLE_LEAVES_MAX, Shielding
 from outcry.primitives.notes.word_index import Shape, WordIndex
 from outcry.primitives.runtime.buffers import Buffer, BytesList, pieces
-from outcry.primitives.sections import Form, Unreadable
+from outcry.primitives.sections import Form, Section, Unreadable, decode, encode
 
 _ATTACHMENTS: Final = "notes.entries", "notes.ends", "notes.roots"
 
@@ -75,12 +68,11 @@ class NotesRecord(Record):
     `unsettled` are those that the vault lacked then: the number of each, and its count of entries.
 
     Proofs and shieldings have used up their rates to the block times `proofs_ms` and
-    `shieldings_ms`. With `LongLog`, entries and roots are attachments, and their lists are empty.
+    `shieldings_ms`. The log's entries and the tree's roots are attachments.
     """
 
     terms: PoolTerms | None
     log: LogRecord
-    roots: list[Bytes32]
     day: Day
     proofs_ms: int
     shieldings_ms: int
@@ -91,11 +83,26 @@ class NotesRecord(Record):
 
 
 class LocalNotesRecord(Record):
-    """The state of `Notes` outside its buffers. The lists of entries and roots are empty."""
+    """The state of `Notes` outside its buffers."""
 
     notes: NotesRecord
     log: LogSummary
     roots: Shape
+
+
+def _without_lists(fields: list[Any]) -> list[Any]:
+    """Drop the lists for entries and roots that format 1 has; the attachments hold both."""
+    terms, (_entries, *tree), _roots, *rest = fields
+    return [terms, tree, *rest]
+
+
+def _read_first(sections: Mapping[str, Section]) -> NotesRecord:
+    return decode(encode(_without_lists(decode(sections["notes"].data, list[Any]))), NotesRecord)
+
+
+def _read_first_local(sections: Mapping[str, Section]) -> LocalNotesRecord:
+    notes, *rest = decode(sections["notes.local"].data, list[Any])
+    return decode(encode([_without_lists(notes), *rest]), LocalNotesRecord)
 
 
 class Notes(PoolMotions):
@@ -104,8 +111,8 @@ class Notes(PoolMotions):
 
     actions = (Shield, Spend)
     coupled = actions
-    form = Form("notes", 1, NotesRecord)
-    local_form = Form("notes.local", 1, LocalNotesRecord)
+    form = Form("notes", 2, NotesRecord, older={1: _read_first})
+    local_form = Form("notes.local", 2, LocalNotesRecord, older={1: _read_first_local})
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
@@ -358,7 +365,7 @@ class Notes(PoolMotions):
     @property
     def leaves_max(self) -> int:
         """How many leaves the tree takes before only exits go on."""
-        return KEPT_LEAVES_MAX if self.context.get(LongLog) is None else LONG_LEAVES_MAX
+        return USABLE_LEAVES_MAX
 
     def has_room(self, leaves: int) -> bool:
         """Whether the tree has room for this many more leaves."""
@@ -406,26 +413,15 @@ class Notes(PoolMotions):
         return (PoolCounters(*bound, self.terms.fee_units),)
 
     def attachments(self) -> dict[str, Buffer]:
-        if self.context.get(LongLog) is None or not self.entries:
+        if not self.entries:
             return {}
         buffers = self.entries.data, self.entries.ends, self._roots.words
         return dict(zip(_ATTACHMENTS, buffers, strict=True))
 
     def record(self) -> NotesRecord:
-        entries, roots = ([], []) if self.attachments() else (list(self.entries), list(self._roots))
-        return self._record(entries, roots)
-
-    def buffers(self) -> list[Buffer]:
-        return [self._roots.words, self._roots.index.pages, *self.log.buffers()]
-
-    def local_record(self) -> LocalNotesRecord:
-        return LocalNotesRecord(self._record([], []), self.log.summary(), self._roots.index.shape)
-
-    def _record(self, entries: list[bytes], roots: list[bytes]) -> NotesRecord:
         return NotesRecord(
             self.terms,
-            self.log.record(entries),
-            roots,
+            self.log.record(),
             self._day,
             self.verifier.rate.used_ms,
             self._shieldings.used_ms,
@@ -434,6 +430,12 @@ class Notes(PoolMotions):
             self.publisher.unsettled,
             self.publisher.commitment,
         )
+
+    def buffers(self) -> list[Buffer]:
+        return [self._roots.words, self._roots.index.pages, *self.log.buffers()]
+
+    def local_record(self) -> LocalNotesRecord:
+        return LocalNotesRecord(self.record(), self.log.summary(), self._roots.index.shape)
 
     def restore(self, record: NotesRecord) -> None:
         attached, new_buffer = self.context.attachments, self.context.new_buffer
@@ -444,7 +446,8 @@ class Notes(PoolMotions):
             )
         except RemoteFault as fault:
             raise Unreadable(f"an entry of the pool is damaged: {fault.sentence}") from None
-        self._roots = Roots.of(record.roots or pieces(roots, SCALAR_BYTES), new_buffer)
+        self._roots = Roots.of(pieces(roots, SCALAR_BYTES), new_buffer)
+        self._roots.add(self.log.root)  # an empty log has no attachments
         self._restore_rest(record)
 
     def restore_local(self, record: LocalNotesRecord, buffers: Sequence[Buffer]) -> None:

@@ -8,11 +8,11 @@ A wallet, or any reader of the rollup blocks, comes to the same by `primitives.n
 All that grows with the log is in `primitives.runtime.buffers`, which a node has on disk.
 """
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from typing import Final, Self
 
 from outcry.primitives import codec
-from outcry.primitives.bn254.field import SCALAR_BYTES, from_word, to_word
+from outcry.primitives.bn254.field import from_word, to_word
 from outcry.primitives.codec import Bytes32, Record, Unsigned
 from outcry.primitives.notes.entries import (
     EMPTY_LOG,
@@ -26,16 +26,15 @@ from outcry.primitives.notes.entries import (
 from outcry.primitives.notes.nullifiers import Nullifiers, NullifiersRecord
 from outcry.primitives.notes.tree import Frontier
 from outcry.primitives.notes.word_index import LOWEST, WordIndex
-from outcry.primitives.runtime.buffers import Buffer, BytesList, NewBuffer, pieces
+from outcry.primitives.runtime.buffers import Buffer, BytesList, NewBuffer
 
 UNHASHED_ITEMS_MAX: Final = 1_000  # more nullifiers enter their tree now, not with a rollup block
 _REPLAYED_LEAVES: Final = 4_096  # that a replay hashes at once
 
 
 class LogRecord(Record):
-    """The stored state of the `Log`: all entries, and their tree's frontier, slow to hash again."""
+    """The stored state of the `Log` beside its entries: the tree's frontier, slow to hash again."""
 
-    entries: list[bytes]
     leaves: Unsigned
     frontier: list[Bytes32]
 
@@ -66,9 +65,6 @@ class Roots:
 
     def __contains__(self, root: bytes) -> bool:
         return root != LOWEST and root in self.index
-
-    def __iter__(self) -> Iterator[bytes]:
-        return pieces(self.words, SCALAR_BYTES)
 
     def add(self, root: bytes) -> None:
         """Remember a root, if it is new."""
@@ -129,9 +125,9 @@ class Log:
             if token < len(self.hidden):  # the lenders count their shares themselves
                 self.hidden[token] += units
 
-    def record(self, entries: list[bytes]) -> LogRecord:
-        """Its record, with those of its entries that are not attached."""
-        return LogRecord(entries, self._tree.size, list(map(to_word, self._tree.nodes)))
+    def record(self) -> LogRecord:
+        """Return what `restored` needs beside the entries."""
+        return LogRecord(self._tree.size, list(map(to_word, self._tree.nodes)))
 
     def summary(self) -> LogSummary:
         """Return what `reopened` needs beside the record and the buffers."""
@@ -164,16 +160,16 @@ class Log:
 
     @classmethod
     def restored(
-        cls, tokens: int, record: LogRecord, attached: Iterable[bytes], new_buffer: NewBuffer
+        cls, tokens: int, record: LogRecord, entries: Iterable[bytes], new_buffer: NewBuffer
     ) -> Self:
-        """The log that gave this record. Errors: `Malformed`, `Oversized`, ValueError."""
+        """The log of this record and its entries. Errors: `Malformed`, `Oversized`, ValueError."""
         log = cls(tokens, new_buffer)
 
         def enter(wire: bytes) -> tuple[bytes, ...]:
             log._enter(entry := decode_entry(wire), wire)
             return nullifiers_of(entry)
 
-        used = (one for wire in record.entries or attached for one in enter(wire))
+        used = (one for wire in entries for one in enter(wire))
         log.nullifiers = Nullifiers(used, new_buffer)
         log._restore_tree(record)
         log._hashed = len(log.nullifiers)

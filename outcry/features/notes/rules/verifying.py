@@ -60,7 +60,7 @@ class Verifier:
         self._judges[kind] = judge
 
     def knows(self, action: Action) -> bool:
-        """Whether a feature of this network and version judges such an action."""
+        """Whether a feature of this network judges such an action."""
         return type(action) in self._judges
 
     def check(self, action: Action, sender: bytes, height: int) -> Case:

@@ -54,9 +54,9 @@ class KeySharing:
     async def run(self) -> None:
         """Get the file, and as a validator have it leased. Returns when that is done."""
         node = self._node
-        if not KeyLease.is_in(node.exchange.genesis):
+        if (lease := node.exchange.context.get(KeyLease)) is None:
             return
-        while not ((lease := node.exchange.context.get(KeyLease)) and lease.is_wanted):
+        while not lease.is_wanted:
             await next_tick(LOOK_S)
         keys = open_pool(node.exchange)[1].keys
         if keys == development_keys():  # each node derives those

@@ -6,7 +6,7 @@ Nothing here names an owner of notes, and no request for it does.
 import msgspec
 
 from outcry.answers.texts import Hex, Hex20, Hex32, Number
-from outcry.primitives.notes.entries import KEPT_LEAVES_MAX
+from outcry.primitives.notes.entries import USABLE_LEAVES_MAX
 
 
 class PoolTokenView(msgspec.Struct, frozen=True):
@@ -66,7 +66,7 @@ class PoolView(msgspec.Struct, frozen=True):
     tokens: list[PoolTokenView]
     keys: PoolKeysView | None
     carrier: CarrierView | None
-    leaves_max: Number = KEPT_LEAVES_MAX
+    leaves_max: Number = USABLE_LEAVES_MAX
 
 
 class PoolPage(msgspec.Struct, frozen=True):

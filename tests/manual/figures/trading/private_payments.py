@@ -3,11 +3,10 @@
 from outcry.features.notes.client.fees import USUAL_FEES_MAX
 from outcry.features.notes.client.spending import RELAYERS_ITEMS_MAX
 from outcry.features.notes.lib import boxes
-from outcry.primitives.notes.entries import KEPT_LEAVES_MAX, LONG_LEAVES_MAX
+from outcry.primitives.notes.entries import USABLE_LEAVES_MAX
 
 FIGURES = [
-    f"takes {LONG_LEAVES_MAX:,} leaves",
-    f"{KEPT_LEAVES_MAX:,} before protocol 7",
+    f"takes {USABLE_LEAVES_MAX:,} leaves",
     f"tries up to {RELAYERS_ITEMS_MAX} of the nodes",
     f"at most {USUAL_FEES_MAX} times the usual fee",
     f"at most {boxes.MEMO_BYTES_MAX} bytes in a payment, and at most "
