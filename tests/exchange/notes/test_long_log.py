@@ -7,6 +7,7 @@ from functools import partial
 from io import BytesIO
 
 import pytest
+from msgspec.structs import astuple
 
 from outcry.exchange import snapshots
 from outcry.exchange.snapshots import take
@@ -66,6 +67,15 @@ def test_a_snapshot_has_nullifiers_and_former_roots_outside_its_records():
     world.exchange = restored(world.exchange, take(world.exchange))
     spends = used, world.spend(root=used.root), world.spend(root=bytes(32))
     assert codes(world.carry(*spends)) == [NoteSpent.code, RootUnknown.code]
+
+
+def test_a_local_record_of_the_first_format_is_read():
+    notes = with_payment().notes
+    record, name = notes.local_record(), notes.local_form.name
+    terms, log, *rest = astuple(record.notes)
+    first = [terms, [[], log.leaves, log.frontier], [], *rest], record.log, record.roots
+    section = sections.Section(name, 1, sections.encode(first))
+    assert notes.local_form.unpack({name: section}) == record
 
 
 @pytest.mark.parametrize("name", ["notes.entries", "notes.ends"])

@@ -70,10 +70,10 @@ def node(tmp_path, monkeypatch):
     monkeypatch.setattr(file_buffer, "CHANGED_PAGES_MAX", 0)
     genesis = pool_genesis([create_keys()], KEYS, staked=False)
     with Index.open(tmp_path / "index.db", genesis.network_id()) as index:
-        made = Storage(genesis, index, SnapshotFolder(tmp_path / "snapshots"))
         monkeypatch.setattr(
             Notes, "resume", lambda pool: fill(pool, pool.log.leaves + made.block_notes)
         )
+        made = Storage(genesis, index, SnapshotFolder(tmp_path / "snapshots"))
         yield made
 
 
