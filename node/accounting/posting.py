@@ -133,9 +133,9 @@ class BlockPostings:
             sent = zip(self._result.askers, rollup.withdrawals if rollup else (), strict=False)
             known = [one for asker, one in sent if asker == owner.address]
             known += [one for _, one in context.the(WithdrawalQueue).of_owner(owner)]
-            if limits := context.get(OutflowLimits):
-                held = (one for token in context.tokens for one in limits.held_of(owner, token))
-                known += [one.withdrawal for one in held]
+            limits = context.the(OutflowLimits)
+            held = (one for token in context.tokens for one in limits.held_of(owner, token))
+            known += [one.withdrawal for one in held]
             fees = self._withdrawal_fees[owner.address] = {}
             for one in known:
                 fees.setdefault((one.account, one.token, one.units), []).append(one.fee)

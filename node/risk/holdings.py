@@ -152,8 +152,7 @@ def _withdrawals(exchange: Exchange, account: Account) -> Iterator[Holding]:
     for payer, one in exchange.withdrawals.of_owner(account.owner):
         if payer is account:
             yield Holding("transit", "withdrawal", one.token, one.units, "awaits a rollup block")
-    if (limits := exchange.context.get(OutflowLimits)) is None:
-        return
+    limits = exchange.context.the(OutflowLimits)
     for token in exchange.context.tokens:
         held = limits.held_of(account.owner, token)
         if units := sum(one.withdrawal.units for one in held if one.account == account.index):

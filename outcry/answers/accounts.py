@@ -97,8 +97,8 @@ class AllowanceView(msgspec.Struct, frozen=True):
     """An owner's allowance after the block at `height`, in units of work.
 
     Its money refills it by `refill_per_hour`, up to its `size`; fees can add more. The owner is
-    overdrawn while `available` is not above 0. Before protocol 8, and while allowances are paused,
-    `is_enforced` is false and these three numbers are 0.
+    overdrawn while `available` is not above 0. While allowances are paused, `is_enforced` is false
+    and these three numbers are 0.
     """
 
     height: Number

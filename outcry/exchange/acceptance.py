@@ -46,8 +46,7 @@ class Acceptance:
             self._pauses.check_transaction(account, transaction)
         if type(transaction) is Authorization:
             account.check_authorization(transaction, height, context.time_ms)
-            if sequences := context.get(BoundedSequences):
-                sequences.check(account, transaction)
+            context.the(BoundedSequences).check(account, transaction)
             return account, None
         _check_lifetime(transaction.last_valid, height)
         if type(transaction) is SignedWithdrawal:

@@ -55,8 +55,8 @@ class KeptAccount(Record):
     """The stored form of an `Account`.
 
     `wallets` have (free, reserved, day) by token, `subaccounts` the indexes of those of a main
-    account, in the order in which they were opened. From version 8 of the protocol on, the wallets
-    of later tokens end with the last used one, except in account 0, which shows how many ids exist.
+    account, in the order in which they were opened. The wallets of later tokens end with the last
+    used one, except in account 0, which shows how many ids exist.
     """
 
     address: Bytes20

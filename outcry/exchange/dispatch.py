@@ -35,8 +35,7 @@ class Dispatcher:
         self._context, self._engine = context, context.engine
         self._commitments, self._triggers = context.the(Commitments), context.the(Triggers)
         self._owners, self._pauses = context.the(Owners), context.the(Pauses)
-        self._restricted, allowances = context.restricted, context.get(Allowances)
-        self._billing = None if allowances is None else allowances.billing
+        self._restricted, self._billing = context.restricted, context.the(Allowances).billing
         self._handlers: dict[type[Action], Handler] = {
             action: feature.act
             for feature in context.features.values()
@@ -109,7 +108,7 @@ class Dispatcher:
     def resume(self, request: ActionContext) -> None:
         """Carry out what had to wait, at the cost of its owner, or a part of another action."""
         billing = self._billing
-        if billing is None or billing.payer is not None or not self._engine.meter.is_enforced:
+        if billing.payer is not None or not self._engine.meter.is_enforced:
             self._resume(request)
             return
         billing.begin(request.account, self._context.time_ms, RESUMPTION_WORK)

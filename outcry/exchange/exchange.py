@@ -67,7 +67,7 @@ from outcry.exchange.types.network import ValidatorGenesis
 from outcry.exchange.types.pauses import EPOCHS, FILLS
 from outcry.exchange.work.carry_over import CarryOver
 from outcry.exchange.work.pacing import Pace
-from outcry.exchange.work.scheduler import MeteredScheduler, check_under_way
+from outcry.exchange.work.scheduler import Scheduler, check_under_way
 from outcry.primitives import codec, later_fields
 from outcry.primitives.hashing import digest
 from outcry.primitives.merkle import MerkleTree
@@ -119,7 +119,7 @@ class Exchange(Queries):
         self._dispatcher = Dispatcher(context)
         context.act = self._dispatcher.resume
         self._carry_over = context.the(CarryOver)
-        self.scheduler = MeteredScheduler(context, self._dispatcher)
+        self.scheduler = Scheduler(context, self._dispatcher)
         self._acceptance = Acceptance(context, self.scheduler)
         self.commitments = context.the(Commitments)
         self.withdrawals = context.the(WithdrawalQueue)

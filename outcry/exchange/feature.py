@@ -39,7 +39,7 @@ if TYPE_CHECKING:
 
 
 class Feature:
-    """A part of the state machine, created at genesis or by the protocol upgrade that adds it.
+    """A part of the state machine with rules of its own.
 
     actions          the action types that it executes; each declares the key scope that it needs
     reports          the types of validators' reports that it handles
@@ -142,8 +142,7 @@ class Feature:
     def on_beacon(self, beacon: bytes) -> None:
         """Use the epoch's random seed, which no earlier action could predict.
 
-        This is called once per epoch. Before protocol version 8 it is called between two blocks, so
-        it must neither emit events nor move money.
+        This is called once per epoch. It precedes the validators' observations in its block.
         """
 
     def due_ms(self) -> int:

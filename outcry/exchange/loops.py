@@ -6,7 +6,7 @@
         ...
 
 The bound is the most steps that the loop can take if it makes progress. So it touches no block
-that ends without it, and holds under every version of the protocol.
+that ends without it.
 """
 
 from collections.abc import Iterator

@@ -8,7 +8,9 @@ An action   is refused, for everybody or for one owner. Parent orders of its kin
 A market    takes no orders, and trades nothing. Its book waits for an auction as in a halt, so
             triggered orders and parent orders wait, too. Cancellations go on.
 A feature   does no scheduled work and refuses its actions. The features that need it and the
-            markets that it runs are paused with it. Its accounting and its `Releases` go on.
+            markets that it runs are paused with it. Its accounting goes on.
+
+An action that only frees reserved money goes on in all three cases, unless `RELEASES` is paused.
 
 A pause ends with the first block of the next version, or of the epoch after a resolution: features
 that have missed an epoch's start go on with one, and traders have time to cancel. A pause that
@@ -27,7 +29,14 @@ from outcry.exchange.feature import Feature
 from outcry.exchange.types.actions import Action, Cancel, CancelAll, CancelClient, market_of
 from outcry.exchange.types.block import EpochInput, VerdictInput
 from outcry.exchange.types.events import NO_SOURCE
-from outcry.exchange.types.pauses import ActionPaused, Pause, Paused, Resumed, TransactionPaused
+from outcry.exchange.types.pauses import (
+    RELEASES,
+    ActionPaused,
+    Pause,
+    Paused,
+    Resumed,
+    TransactionPaused,
+)
 from outcry.exchange.types.scopes import NOBODY
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
@@ -88,12 +97,8 @@ class Pauses(Feature):
         pause, market = self.of(type(action).__name__, account), market_of(action)
         if market is not None and market in self.markets and not isinstance(action, _CANCELLATIONS):
             pause = market_pause(self.context, market)
-        if pause is not None and not (action.only_releases() and self._allows_releases()):
+        if pause is not None and (not action.only_releases() or RELEASES in self):
             raise ActionPaused(f"the {pause} is paused")
-
-    def _allows_releases(self) -> bool:
-        releases = self.context.get(Releases)
-        return releases is not None and releases not in self.features
 
     def check_transaction(self, account: Account, transaction: Transaction) -> None:
         """Check that no pause refuses a transaction whole. Errors: `TransactionPaused`."""
@@ -187,17 +192,6 @@ class Pauses(Feature):
                 for action in kind.actions:
                     self._refused[action.__name__, None] = cause
         self.markets, self.features = frozenset(markets), frozenset(features)
-
-
-class PausesByCause(Feature):
-    """The rule that a recovery pauses the action at which its block fails, and exits last."""
-
-
-class Releases(Feature):
-    """The rule that an action which only frees reserved money goes on while its kind is paused.
-
-    If such an action makes a block fail, the recovery pauses this feature, too.
-    """
 
 
 def action_pause(kind: type, owner: bytes | None = None) -> Pause:

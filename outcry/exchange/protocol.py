@@ -11,36 +11,33 @@ from typing import Any, Final
 
 from outcry.exchange.feature import Feature
 from outcry.exchange.governance.epoch_length import EpochLength
-from outcry.exchange.governance.resolutions import Resolutions, ResumeVotes
+from outcry.exchange.governance.resolutions import Resolutions
 from outcry.exchange.guard.allowances import VaultAllowances
-from outcry.exchange.matching.halts import Halts, NoBandsWhenClosed
+from outcry.exchange.matching.halts import Halts
 from outcry.exchange.money.deposits import Deposits
 from outcry.exchange.money.fee_parameters import FeeParameters
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.light_rollups import LightRollups
-from outcry.exchange.money.minimums import Minimums
 from outcry.exchange.money.outflow import OutflowLimits
 from outcry.exchange.money.overdue import OverdueRollups
 from outcry.exchange.money.owners import Owners
 from outcry.exchange.money.rollups import Rollups
-from outcry.exchange.money.rounding import RoundedDown
 from outcry.exchange.money.sequences import BoundedSequences
 from outcry.exchange.money.signed_withdrawals import SignedWithdrawals
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.money.void_bonds import VoidBonds
 from outcry.exchange.money.volumes import Volumes
-from outcry.exchange.money.withdrawals import DustAwaitsRollups, WithdrawalQueue
+from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.orders.brackets import Brackets
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.expiry import Expiries
 from outcry.exchange.orders.offers import Offers
 from outcry.exchange.orders.open_orders import OpenOrders
-from outcry.exchange.orders.parents import FollowingOthers, Parents, TurnForEveryMarket
+from outcry.exchange.orders.parents import Parents
 from outcry.exchange.orders.switches import Switches
-from outcry.exchange.orders.together import CheckedPartners
 from outcry.exchange.orders.triggers import Triggers
-from outcry.exchange.pauses import Pauses, PausesByCause, Releases
+from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.reports import ValidatorReport
 from outcry.exchange.work.allowances import Allowances
 from outcry.exchange.work.carry_over import CarryOver
@@ -143,20 +140,14 @@ _PLACED: Final[tuple[type[Feature], ...]] = (
     VoidBonds,
     Rollups,
     Listings,
-    RoundedDown,
-    FollowingOthers,
     Oracle,
     Perpetuals,
     Notes,
     Resolutions,
     Loans,
-    Minimums,
-    ResumeVotes,
     Ceilings,
     BoundedSequences,
     SignedWithdrawals,
-    NoBandsWhenClosed,
-    TurnForEveryMarket,
     AtomicOrders,
     Amm,
     Conversions,
@@ -191,7 +182,6 @@ _PLACED: Final[tuple[type[Feature], ...]] = (
     ProvenSuccession,
     ProvenHead,
     GuardedQuotes,
-    PausesByCause,
     PauseVotes,
     ReferencePrices,
     CoverBaselines,
@@ -202,14 +192,11 @@ _PLACED: Final[tuple[type[Feature], ...]] = (
     RedeemableShares,
     LocksAwaitRollups,
     OverdueRollups,
-    DustAwaitsRollups,
     SeparateLaterTokens,
     OutflowLimits,
     LockLimits,
     FundLimits,
     FirmTickets,
-    Releases,
-    CheckedPartners,
     ExemptObjections,
     SlowTakeovers,
     ValidatorAdmission,

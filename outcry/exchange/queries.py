@@ -237,12 +237,10 @@ class Queries:
 
     def included_height(self, height: int) -> int:
         """The height up to which the rollup block that was cut at `height` includes all trades."""
-        light = self.context.get(LightRollups)
-        return height if light is None else light.included_height(height)
+        return self.context.the(LightRollups).included_height(height)
 
     def statistics(self) -> ExchangeStatistics:
         """Counts after the last block."""
-        limits = self.context.get(OutflowLimits)
         return ExchangeStatistics(
             self.height,
             len(self.accounts),
@@ -258,7 +256,7 @@ class Queries:
             None if self.leases is None else self.leases.statistics(),
             len(self.context.the(Rooms)),
             len(self.pauses.in_force),
-            0 if limits is None else limits.count,
+            self.context.the(OutflowLimits).count,
         )
 
     @property

@@ -7,16 +7,16 @@ All that could be paused stands in one list, the least harmful first. A binary s
 shortest beginning of the list with which the block executes; its last pause is needed. This is
 repeated with the pauses before that one, until the needed ones are enough.
 
-A sender can make a failing action depend on a sound one, whose pause would then be enough. So with
-`PausesByCause` the block is first cut after the action at which it begins to fail. The pauses of
-that action head the list, and those that stop an exit move behind markets and owners.
+A sender can make a failing action depend on a sound one, whose pause would then be enough. So the
+block is first cut after the action at which it begins to fail. The pauses of that action head the
+list, and those that stop an exit come behind markets and owners.
 
 The search asks only whether a trial executes, and never where or how it fails. So it also finds the
 cause of what shows at the end of a block, such as a negative balance, and all nodes come to the
 same pauses whether they run compiled modules or sources. Ordinary blocks pay nothing for it.
 
-The list and the search are rules of the protocol under every version: a node that catches up has to
-find what the others found.
+The list and the search are rules of the protocol: a node that catches up has to find what the
+others found.
 """
 
 from bisect import bisect_left
@@ -34,18 +34,12 @@ from outcry.exchange.orders.brackets import Brackets
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.parents import Parents
 from outcry.exchange.orders.triggers import Triggers
-from outcry.exchange.pauses import (
-    PausesByCause,
-    Releases,
-    action_pause,
-    feature_pause,
-    market_pause,
-)
+from outcry.exchange.pauses import action_pause, feature_pause, market_pause
 from outcry.exchange.protocol import FEATURE_OF
 from outcry.exchange.types import actions
 from outcry.exchange.types.block import BlockInput
 from outcry.exchange.types.faults import StateCorrupt
-from outcry.exchange.types.pauses import EPOCHS, FILLS, REQUEST, Pause
+from outcry.exchange.types.pauses import EPOCHS, FILLS, RELEASES, REQUEST, Pause
 
 OWNER_PAUSES_MAX: Final = 4  # in force at once; if more were needed, all owners are paused
 
@@ -153,7 +147,7 @@ def _suspects(exchange: Exchange, block: BlockInput, executes: Executes) -> Iter
         return
     feature = FEATURE_OF[kind]
     if last.actions[-1].only_releases():
-        yield feature_pause(Releases)
+        yield RELEASES
     if kind in feature.ordinary_actions():
         yield action_pause(kind)
     yield from own_market
@@ -192,11 +186,10 @@ def possible_pauses(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
         if action not in (*_ESSENTIAL, *kind.coupled)
     ]
     narrow = [*map(action_pause, single), *map(feature_pause, separate)]
-    locking = _locking_pauses(features) if PausesByCause in features else set()
+    locking = _locking_pauses(features)
     yield from (pause for pause in narrow if pause not in locking)
     yield from (market_pause(exchange.context, book.market) for book in exchange.engine.books)
-    if Releases in features:
-        yield feature_pause(Releases)
+    yield RELEASES
     yield from _of_owners(exchange, block)
     yield from (pause for pause in narrow if pause in locking)
     yield from map(feature_pause, shared_features(features))

@@ -86,8 +86,8 @@ class Validator:
     async def _settle_without_vault(self) -> None:
         """If there is no vault, report overdue rollup blocks as if one had them."""
         exchange = self.node.exchange
-        rollups = exchange.context.get(OverdueRollups)
-        if self.node.anchor is None and rollups is not None and rollups.is_any_overdue():
+        rollups = exchange.context.the(OverdueRollups)
+        if self.node.anchor is None and rollups.is_any_overdue():
             await self._observe([], exchange.rollups.number)
 
     async def _observe(self, entries: list[Entry], rollup: int = 0) -> None:

@@ -11,8 +11,8 @@ from outcry.exchange.hooks import SCHEDULED, has_hook
 from outcry.exchange.loops import steps
 from outcry.exchange.money.deposits import Deposits
 from outcry.exchange.money.fees import Fees
-from outcry.exchange.money.light_rollups import UNFINALIZED_ITEMS_MAX
 from outcry.exchange.money.owners import Owners
+from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.orders import parents
@@ -313,7 +313,10 @@ def test_an_upgrade_ends_every_pause(monkeypatch):
     plant(monkeypatch, Expiries, "begin_block")
     network.run()
     assert network.paused == ["feature expiries"]
-    network.exchange.pauses.end_due(is_new_version=True, is_new_epoch=False)
+    monkeypatch.undo()
+    exchange = network.exchange
+    block = BlockInput(exchange.height + 1, exchange.time_ms, (), is_upgrade=True)
+    assert of(network.carry_out(block), Resumed)
     assert network.paused == []
 
 
@@ -362,7 +365,7 @@ def test_withdrawals_reach_the_vault_while_the_inbox_is_paused(monkeypatch):
     network = Network()
     plant(monkeypatch, Deposits, "credit")
     network.run(report=[network.chain.add(network.bob.address, QUOTE, 7)])
-    for number in range(1, 2 * UNFINALIZED_ITEMS_MAX):
+    for number in range(1, 2 * UNSETTLED_ITEMS_MAX):
         seen = Observation(7, bytes(32), 0, bytes(32), [], network.exchange.rollups.number)
         withdrawal = network.bob.envelope(Withdraw(QUOTE, 1_000, network.bob.address))
         block = replace(next_block(network), time_ms=number * 10**7, transactions=(withdrawal,))

@@ -100,7 +100,6 @@ def test_each_optional_feature_refuses_with_its_released_code():
         "Proven": "NoStaking",
         "Resolutions": "NoStaking",
         "PauseVotes": "NoStaking",
-        "ResumeVotes": "NoStaking",
         "Staking": "NoStaking",
     }
 

@@ -23,13 +23,12 @@ async def read_withdrawal_wait(call: Call[WithdrawalQuery, Nothing]) -> Withdraw
     call.node.exchange.context.check_token(query.token)
     window = await call.node.vault_window(query.token)
     context = call.node.exchange.context
-    limits = context.get(OutflowLimits)
-    held_ms = 0 if limits is None else limits.wait_ms(account.owner, query.token, query.units)
-    light, covered, rollup_ms = context.get(LightRollups), None, 0
-    if light is not None:
-        covered = light.payable(account.owner, query.token)
-        if covered is not None and query.units > covered:
-            rollup_ms = max(0, min(light.full_due_ms - context.time_ms, call.node.genesis.epoch_ms))
+    limits = context.the(OutflowLimits)
+    held_ms = limits.wait_ms(account.owner, query.token, query.units)
+    light, rollup_ms = context.the(LightRollups), 0
+    covered = light.payable(account.owner, query.token)
+    if covered is not None and query.units > covered:
+        rollup_ms = max(0, min(light.full_due_ms - context.time_ms, call.node.genesis.epoch_ms))
     exchange_ms, window_ms = max(held_ms, rollup_ms), 0
     # What the daily limit holds already is taken to be above the allowance, which is far smaller.
     if window and (query.units > (window.instant_units or 0) or (held_ms and not query.units)):
@@ -42,7 +41,7 @@ async def read_withdrawal_wait(call: Call[WithdrawalQuery, Nothing]) -> Withdraw
         limit=_limit_view(limits, query.token),
         rollup_wait_ms=rollup_ms,
         covered_units=covered,
-        full_rollup_fee=0 if light is None else light.price(query.token),
+        full_rollup_fee=light.price(query.token),
         window_wait_ms=window_ms,
         window=window,
     )
@@ -52,8 +51,8 @@ def _window_wait_ms(window: VaultWindowView, commit_ms: int) -> int:
     return max(window.window_ms, (window.alarm_until_ms or 0) - commit_ms)
 
 
-def _limit_view(limits: OutflowLimits | None, token: int) -> OutflowLimitView | None:
-    if limits is None or (limit := limits.limit(token)) is None:
+def _limit_view(limits: OutflowLimits, token: int) -> OutflowLimitView | None:
+    if (limit := limits.limit(token)) is None:
         return None
     missing = limits.missing[token]
     return OutflowLimitView(limit.units, max(0, limit.room - missing), limit.small, missing)

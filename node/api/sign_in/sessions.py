@@ -135,9 +135,7 @@ class Sessions:
         if session.key:
             key = account.key(session.key)
             key.check(key.scope, exchange.time_ms)
-        if (allowances := exchange.context.get(Allowances)) is None:
-            raise NotFunded("money counts only from protocol 8 on; go on without signing in")
-        cents = allowances.table.of(account).funds // SCALE
+        cents = exchange.context.the(Allowances).table.of(account).funds // SCALE
         if cents < self._cents_min:
             raise NotFunded(
                 f"this node asks for {self._cents_min:,} cents in the exchange, and the owner has "

@@ -68,8 +68,8 @@ class Support:
 class PoolMotions(Feature, ABC):
     """The interface of the feature that carries out `OpenPool`.
 
-    Other features bring their own motions, and call `Resolutions.vote`. This one remains an action
-    of `Resolutions`, because released protocol versions store and pause it with that feature.
+    Other features bring their own motions, and call `Resolutions.vote`. This one is an action of
+    `Resolutions`, which stores its votes and is paused with it.
     """
 
     @abstractmethod
@@ -84,7 +84,7 @@ class PoolMotions(Feature, ABC):
 class Resolutions(StakedFeature):
     """The votes of operators: one on each topic at most."""
 
-    actions = (OpenPool, Move, Abstain)
+    actions = (OpenPool, Move, Resume, Abstain)
     needs = ("epochs",)
     form = Form("resolutions", 1, ResolutionsRecord)
 
@@ -230,14 +230,3 @@ class Resolutions(StakedFeature):
     def restore(self, record: ResolutionsRecord) -> None:
         self.restore_votes(record.votes)
         self.moving = record.moving
-
-
-class ResumeVotes(StakedFeature):
-    """The feature that lets operators also resolve to end a pause."""
-
-    actions = (Resume,)
-    needs = ("resolutions", "epochs")
-
-    def act(self, request: ActionContext) -> None:
-        """Count a vote. Errors: those of `Resolutions.act`."""
-        self.context.the(Resolutions).act(request)

@@ -16,16 +16,20 @@ reserved beyond the price. Both sides pay their fee out of what they receive, an
 fee account. In an auction nobody takes: both pay the maker's.
 
 Fees. The rate depends on the market and on the tier of the account. The fee on an order is that on
-all it received so far, rounded up once, less what was charged before. The engine needs one number
-for that, the order's *carry*, in millionths of a unit. It starts at PPM - 1, and with each fill
+all it received so far, rounded down once, less what was charged before. The engine needs one number
+for that, the order's *carry*, in millionths of a unit. It starts at 0, and with each fill
 
     fee, carry = divmod(carry + units * ppm, PPM)
 
-so that the fees add up to floor((PPM - 1 + received * ppm) / PPM) = ceil(received * ppm / PPM):
-the difference of cumulative roundings. Many small fills cost what one large fill costs, and no
-fee exceeds what it is taken from. An order that matches at first and rests later keeps its
-carry, at each rate for what was received at it. `exchange.money.rounding` lets it start at 0: then
-they add up to floor(received * ppm / PPM).
+so that the fees add up to floor(received * ppm / PPM). Many small fills cost what one large fill
+costs. An order that matches at first and rests later keeps its carry, at each rate for what was
+received at it.
+
+Fees are rounded down so that none exceeds its rate: rounded up, the fee on one ticket of a token
+without decimals would be the ticket, and a fee in the other token would have to be reserved with
+every order. A trader who splits an order saves a part of a unit with each piece. So that this is
+little, the fee on one lot has to be a whole unit in a new market: `genesis.least_lot_units`. Where
+an existing market has smaller lots, small purchases cost nothing.
 """
 
 from __future__ import annotations
@@ -74,7 +78,6 @@ LEAF_KEYS_PER_UNIT: Final = 4  # of work, for hashing the leaf of a maker's acco
 LEAF_WALLETS_PER_UNIT: Final = 16
 
 # Compiled code looks up each global in a dict unless it is final.
-_ROUND_UP: Final = PPM - 1  # the first carry with which a fee is rounded up
 _BUY: Final = Side.BUY
 _GTC: Final = Lifetime.GTC
 _IOC: Final = Lifetime.IOC
@@ -89,8 +92,8 @@ _NO_ORDERS: Final[Mapping[int, Order]] = {}
 class Engine(Tape):
     """All books of an exchange, and the tape of what happens there.
 
-    `placed` counts the orders so far; `collected` are all fees, in units by token. `first_carry` is
-    that of an order which has received nothing yet. No taker pays more than `taker_ppm_max`.
+    `placed` counts the orders so far; `collected` are all fees, in units by token. No taker pays
+    more than `taker_ppm_max`.
     """
 
     def __init__(
@@ -102,7 +105,6 @@ class Engine(Tape):
             Book(index, market, tiers, self.meter) for index, market in enumerate(markets)
         ]
         self.placed = 0
-        self.first_carry = _ROUND_UP
         self.taker_ppm_max = PPM
         self._events_end = 0  # the length of the tape at which the newest order stops; 0 for none
         self.collected = [0] * len(fees.wallets)
@@ -151,7 +153,7 @@ class Engine(Tape):
             `TooManyOrders`, `TooManySteps`, and those of `check_lifetime`; then nothing changed.
         """
         market, side, price, size = action.market, action.side, action.price, action.size
-        if (size < 1 or price < 0) and self.money.checks_minimums:
+        if size < 1 or price < 0:  # no envelope has such an order, but a computed one might
             raise InvalidOrder(f"no order has {size} lots at {price} ticks; give one lot or more")
         try:
             book = self.books[market]
@@ -186,7 +188,7 @@ class Engine(Tape):
         self.placed = number = self.placed + 1
         self._events.append(Placed(source, number, account.address, market, side, price,
                                    size, lifetime, client_id))  # fmt: skip
-        keys, lots, carry = against.keys, size, self.first_carry
+        keys, lots, carry = against.keys, size, 0
         reason = ""
         if pool is not None or (keys and keys[-1] >= limit_key):
             if book.watched and not self.stirred:
@@ -322,7 +324,7 @@ class Engine(Tape):
     ) -> tuple[int, int, str]:
         """`_match` for an order that reaches the pool: it takes turns with the resting orders."""
         book, keys, sweep = against.book, against.keys, pool.sweep(against)
-        left, carry, reason = action.size, self.first_carry, ""
+        left, carry, reason = action.size, 0, ""
         within, ppm = max(limit_key, against.low_key), self.taker_ppm(book, account)
         funds = None if action.price or action.side is not _BUY else account.wallets[book.quote]
         while not reason:
@@ -392,7 +394,7 @@ class Engine(Tape):
         Effects: trades up to there. If others are beyond it, the order ends; one that would stay
             halts the market instead, where that may halt. Nothing trades before an auction.
         """
-        book, keys, left, carry = against.book, against.keys, action.size, self.first_carry
+        book, keys, left, carry = against.book, against.keys, action.size, 0
         if book.is_calling:
             return left, carry, self.part_from_own(account, action, against, limit_key)
         reason = self._step_over_own(account, action, against, limit_key)

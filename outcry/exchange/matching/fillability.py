@@ -130,8 +130,6 @@ def cost_to_fill(
     account: Account, against: BookSide, limit_key: int, size: int, self_trade: SelfTrade
 ) -> int | None:
     """The quote units for which `size` lots trade against `against`, None when they cannot."""
-    if not size:  # versions 1 to 5 do not refuse it, and it needs an offer like any other size
-        return 0 if plan(account, against, limit_key, 1, self_trade)[0] else None
     lots, cost = plan(account, against, limit_key, size, self_trade)
     return cost if lots == size else None
 

@@ -133,7 +133,6 @@ class Halts(Feature):
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
         self._guarded: dict[int, _Guarded] = {}
-        self.forgets_closed = False
         for number, market in enumerate(context.markets):
             self.open_market(number, market)
 
@@ -191,7 +190,7 @@ class Halts(Feature):
         self._note_prices(reversed(events))
         for market in list(self._guarded.values()):
             book = market.book
-            if book.is_closed and self.forgets_closed:
+            if book.is_closed:  # it needs no band, and must cost later blocks nothing
                 del self._guarded[book.market]
                 continue
             if book.market in paused:
@@ -243,11 +242,3 @@ class Halts(Feature):
             waits = crossed or book.bids.owned or book.asks.owned or book.reopens_ms
             if waits and not book.is_calling:
                 raise StateCorrupt(f"{book.symbol} trades although its orders wait for an auction")
-
-
-class NoBandsWhenClosed(Feature):
-    """The rule that a closed market has no band and no call, and so costs later blocks nothing."""
-
-    def __init__(self, context: ExchangeContext) -> None:
-        super().__init__(context)
-        context.the(Halts).forgets_closed = True

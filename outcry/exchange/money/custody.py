@@ -25,18 +25,17 @@ class Custodian(Feature, ABC):
         return self.context.accounts.by_index
 
     def add_holdings(self, valuation: Valuation) -> None:
-        """Add their `holdings` to the accounts of a valuation, which has all `always_revalued`."""
+        """Add their `holdings` to the accounts of a valuation, which has all `revalued`."""
         for account in self.holders():
             if account in valuation:
                 add_units(valuation[account], self.holdings(account))
 
     @abstractmethod
     def revalued(self) -> Iterable[Account]:
-        """The accounts whose holdings can change although nothing touches them."""
+        """The accounts whose holdings can change although nothing touches them.
 
-    def always_revalued(self) -> Iterable[Account]:
-        """Those that would be `revalued` without any cache, on which all nodes agree."""
-        return self.revalued()
+        All nodes have to agree on these, so they must not depend on a cache.
+        """
 
     def count_positions(self) -> int:
         """The number of positions for which accounts are `revalued`; asked in every block."""

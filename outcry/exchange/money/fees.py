@@ -18,7 +18,7 @@ leave it at the end of the block:
    too, which are no fees, and of which nobody else gets a share.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from outcry.exchange.context import ExchangeContext
@@ -32,6 +32,7 @@ from outcry.exchange.types.events import FeeShared, Filled, Referred
 from outcry.exchange.types.faults import NoReferrals, ReferralFixed, StateCorrupt, UnknownReferrer
 from outcry.exchange.types.genesis import PPM, FeeRules
 from outcry.exchange.views import StandingView
+from outcry.exchange.work.allowances import Allowances
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form
 
@@ -93,8 +94,6 @@ class Fees(Feature):
         self._to_fund = [0] * tokens
         self.settled: dict[int, tuple[int, int, int]] = {}
         """By token, the net fees until the shares last changed, and the two `_shares` of them."""
-        self.on_collected: Callable[[int, int], None] | None = None
-        """Hears of the token and units of each fee outside trades; set by the allowances."""
         context.touched.update(
             item for item in (context.fee_collector, self._fund) if item is not None
         )
@@ -129,8 +128,7 @@ class Fees(Feature):
         wallet."""
         self.context.money.give(self.context.fee_collector, token, units)
         self.context.engine.collected[token] += units
-        if self.on_collected is not None:
-            self.on_collected(token, units)
+        self.context.the(Allowances).billing.credit_fee(token, units)
 
     # ---- who brought whom ---------------------------------------------------------------------
 

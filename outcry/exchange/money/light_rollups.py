@@ -1,4 +1,4 @@
-"""The rule that a large exchange publishes all balances hourly, and pays withdrawals in between.
+"""The kinds of rollup blocks: a large exchange publishes all balances hourly, and pays in between.
 
 A *full* rollup block values every account that may have changed. With 50,000 holders of positions,
 that takes too much gas for each withdrawal. A *light* one publishes no trades: it adds deposits to
@@ -18,7 +18,6 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER, NOW
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.money.deposits import Deposits
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.outflow import OutflowLimits
 from outcry.exchange.money.rollup_draft import Draft, DraftRecord
@@ -29,7 +28,7 @@ from outcry.exchange.money.unpublished import Unpublished, UnpublishedRecord
 from outcry.exchange.money.withdrawals import WithdrawalQueue, dust_units
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.actions import RequestFullRollup
-from outcry.exchange.types.block import Entry, Rollup
+from outcry.exchange.types.block import Rollup
 from outcry.exchange.types.faults import FullRollupRefused
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
@@ -38,7 +37,6 @@ ALWAYS_FULL_ACCOUNTS_MAX: Final = 500  # with more to value, rollup blocks can b
 FULL_INTERVAL_MS_MAX: Final = 65 * 60_000  # more than an hour, so that an hourly epoch comes first
 LEAVES_PER_BLOCK_MAX: Final = 1_000  # the other leaves of a rollup block wait for the next block
 ACCOUNTS_PER_CLAIM: Final = 250  # publishing this many takes about as much gas as one claim
-UNFINALIZED_ITEMS_MAX: Final = 24  # that the vault may lack: Ethereum's finality takes 19 minutes
 INCLUSIONS_ITEMS_MAX: Final = 2_048  # older rollup blocks count as including no trades
 
 _Inclusion = tuple[Unsigned, Unsigned | None]
@@ -46,7 +44,7 @@ _Inclusion = tuple[Unsigned, Unsigned | None]
 
 
 class LightRollupsRecord(Record):
-    """The stored state of `LightRollups`, with what `Rollups` has only under this rule."""
+    """The stored state of `LightRollups`, with the draft and valued height of `Rollups`."""
 
     is_large: bool
     full_due_ms: Unsigned
@@ -73,16 +71,10 @@ class LightRollups(Feature):
         self.full_due_ms = self._valued_ms = 0
         self.unpublished = self._nothing_unpublished()
         self._inclusions = deque[_Inclusion]([(0, None)], INCLUSIONS_ITEMS_MAX)
-        self._rollups.has_light_blocks, self._rollups.unsettled_max = True, UNFINALIZED_ITEMS_MAX
-        self._rollups.valued_height = 0  # a node that has restored an earlier version has none
-        context.the(Deposits).on_consumed = self._count_deposit
 
     def _nothing_unpublished(self) -> Unpublished:
         inbox = self.context.the(Inbox)
         return Unpublished(self._rollups.published_units, inbox.next_index, inbox.accumulator)
-
-    def _count_deposit(self, entry: Entry, credited: Account | None) -> None:
-        self.unpublished.add_deposit(entry, credited)
 
     # ---- the schedule -------------------------------------------------------------------------
 
@@ -117,7 +109,7 @@ class LightRollups(Feature):
 
     @property
     def _can_be_large(self) -> bool:
-        """Light blocks can only continue a full one that was cut under this rule."""
+        """Light blocks can only continue a full one."""
         has_many = len(self.context.accounts.by_index) > ALWAYS_FULL_ACCOUNTS_MAX
         return has_many and self._rollups.valued_height > 0
 

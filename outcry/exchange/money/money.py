@@ -22,18 +22,17 @@ if TYPE_CHECKING:
 class Money:
     """The ledger that moves units; `touched` are the accounts whose balances this block changed.
 
-    If it `checks_minimums` (`exchange.money.minimums`), a negative amount is a `StateCorrupt`: the
-    caller may have changed something already, so the block fails. A balance may be negative for a
-    moment, as when an order is replaced; `exchange.money.conservation` checks it after the block.
+    A negative amount is a `StateCorrupt`: the caller may have changed something already, so the
+    block fails. A balance may be negative for a moment, as when an order is replaced;
+    `exchange.money.conservation` checks it after the block.
     """
 
     def __init__(self, touched: set[Account]) -> None:
         self._touched = touched
-        self.checks_minimums = False
 
     def check_amounts(self, *amounts: int) -> None:
         """Check that none of these is negative. Errors: `StateCorrupt`."""
-        if self.checks_minimums and min(amounts) < 0:
+        if min(amounts) < 0:
             raise StateCorrupt(f"{min(amounts)} units were to be moved")
 
     def check_free(self, account: Account, token: int, units: int, purpose: str = "this") -> None:

@@ -1,7 +1,8 @@
 """Rollup blocks: what the chain learns of the exchange, so that nobody needs a validator's help.
 
     rollups.note()                                           # at the end of each block
-    rollup = rollups.cut_if_due(begins_epoch=False)
+    rollups.begin_full()                                     # when one is due
+    rollup = rollups.finish()
 
 Each one brings withdrawals to the chain, and the balances of all accounts: the root of their tree,
 and the bytes that say what has changed since the one before. An owner who has read all of them can
@@ -9,11 +10,11 @@ prove its balance, and take it out of the vault when the validators are gone;
 `primitives.evm.balances` says how.
 
 One is cut where an epoch begins, because it names those who sign the next one. Else when somebody
-waits for money or many accounts have changed, but not too often, as each costs gas and accounts
-change for nothing; and after a while: the vault takes a long silence for the end of the exchange.
+waits for money, but not too often, as each costs gas; and after a while: the vault takes a long
+silence for the end of the exchange.
 Who withdraws without the fee that the network asks for waits for one of these. While the chain
 lacks several, none but those of epochs are added: they would only make the others late.
-From version 8 on, `exchange.money.light_rollups` decides which of them value the accounts anew.
+`exchange.money.light_rollups` decides which of them value the accounts anew.
 
 A leaf counts what an account has free, reserved, staked and with custodians, and what it withdraws
 with a later rollup block. So all of them add up to what the vault owes besides. The money of a
@@ -75,9 +76,8 @@ from outcry.primitives.evm.pool_commitment import (
 )
 from outcry.primitives.sections import Form
 
-CHANGED_ITEMS_MAX = 10_000  # up to version 7, more wait no longer than withdrawals do
-SILENCE_MS_MAX = 6 * 3_600_000  # likewise when the last one is so old, in block time
-UNSETTLED_ITEMS_MAX = 4  # that the vault may lack, as far as validators say, before none is added
+SILENCE_MS_MAX = 6 * 3_600_000  # when the last one is so old in block time, the next is due
+UNSETTLED_ITEMS_MAX = 24  # that the vault may lack; Ethereum's finality takes 19 minutes
 
 
 class RollupsRecord(Record):
@@ -149,7 +149,6 @@ class Rollups(Feature):
         """While there is one, the leaves and the commitment are those of no rollup block."""
         self.valued_height = 0
         """The height at which the accounts were last valued."""
-        self.has_light_blocks, self.unsettled_max = False, UNSETTLED_ITEMS_MAX
 
     def add_token(self) -> None:
         self.context.widen(self._owed)
@@ -225,10 +224,6 @@ class Rollups(Feature):
 
     # ---- the schedule -------------------------------------------------------------------------
 
-    def cut_if_due(self, *, begins_epoch: bool) -> Rollup | None:
-        """The rollup block of this block, if it has one. Effects and errors: those of `cut`."""
-        return self.cut() if self.is_due() or begins_epoch else None
-
     def is_due(self) -> bool:
         """Whether this block has to cut one, even if it begins no epoch."""
         time_ms = self.context.time_ms
@@ -243,7 +238,7 @@ class Rollups(Feature):
     @property
     def is_vault_behind(self) -> bool:
         """Whether the vault lacks so many that further ones would only make them late."""
-        return self.number - self.context.the(Inbox).settled > self.unsettled_max
+        return self.number - self.context.the(Inbox).settled > UNSETTLED_ITEMS_MAX
 
     def due_ms(self) -> int:
         if self._last_ms is None or self.is_vault_behind:
@@ -254,8 +249,7 @@ class Rollups(Feature):
     def needs_valuation(self) -> bool:
         """Whether the exchange has moved so far from the last full block that another is due."""
         return (
-            (not self.has_light_blocks and len(self._changed) > CHANGED_ITEMS_MAX)
-            or len(self.named) < len(self.context.later_tokens)
+            len(self.named) < len(self.context.later_tokens)
             or any(item.wants_rollup() for item in self._custodians)
             or (self._keeper is not None and self._keeper.wants_rollup())
         )
@@ -411,10 +405,7 @@ class Rollups(Feature):
 
     def _outdated(self) -> list[Account]:
         """All accounts whose leaves may have to change, by ascending index."""
-        revalued = (
-            item.always_revalued() if self.has_light_blocks else item.revalued()
-            for item in self._custodians
-        )
+        revalued = (item.revalued() for item in self._custodians)
         accounts = self.context.accounts.by_index
         return select_accounts(accounts, self._changed, chain.from_iterable(revalued))
 

@@ -29,10 +29,11 @@ class SequencesRecord(Record):
 
 
 class BoundedSequences(Feature):
-    """The feature that bars sequence jumps beyond `counter_max`; its first block caps higher ones.
+    """The limit on how far the sequence of an authorization may jump.
 
-    An account whose sequence was lowered can never jump again: otherwise an authorization that it
-    has executed before could be replayed as soon as the block time reaches its sequence.
+    Stored state can name accounts whose sequence was once lowered to `counter_max`. These never
+    jump: otherwise an authorization that one of them has executed could be replayed as soon as the
+    block time reaches its sequence.
     """
 
     form = Form("sequences", 1, SequencesRecord)
@@ -40,18 +41,6 @@ class BoundedSequences(Feature):
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
         self._lowered: set[int] = set()
-        self._has_begun = False
-
-    def begin_block(self) -> None:
-        if self._has_begun:
-            return
-        self._has_begun = True
-        highest = counter_max(self.context.time_ms)
-        for account in self.context.accounts.by_index:
-            if account.sequence > highest:
-                account.sequence = highest
-                self._lowered.add(account.index)
-                self.context.touched.add(account)
 
     def check(self, account: Account, request: Authorization) -> None:
         """Raise `CounterTooHigh` if an authorization's sequence jumps too far."""
@@ -65,7 +54,7 @@ class BoundedSequences(Feature):
             )
 
     def record(self) -> SequencesRecord | None:
-        return SequencesRecord(sorted(self._lowered)) if self._has_begun else None
+        return SequencesRecord(sorted(self._lowered)) if self._lowered else None
 
     def restore(self, record: SequencesRecord) -> None:
-        self._lowered, self._has_begun = set(record.lowered), True
+        self._lowered = set(record.lowered)

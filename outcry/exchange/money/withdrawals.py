@@ -60,7 +60,8 @@ class WithdrawalQueue(Feature):
     include those that `exchange.money.outflow` holds, which no rollup block takes yet.
 
     For `urgent` of them a rollup block is made: what was asked for through the vault, or pays the
-    fee of its token. See also `DustAwaitsRollups`.
+    fee of its token. Where a token has no such fee, anything but dust is urgent. That has a real
+    cost, too: its owner either pays the gas of a claim, or loses it.
     """
 
     actions = (Withdraw,)
@@ -70,7 +71,6 @@ class WithdrawalQueue(Feature):
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
         self.urgent = 0
-        self._is_dust_urgent = True
         self._insisting: _Queue = {}
         self._waiting: _Queue = {}
         self._count = 0
@@ -199,11 +199,6 @@ class WithdrawalQueue(Feature):
             found.setdefault(account, Counter())[token] += units
         return found
 
-    def defer_dust(self) -> None:
-        """Apply `DustAwaitsRollups` from now on, also to the withdrawals that wait already."""
-        self._is_dust_urgent = False
-        self.count_urgent()
-
     def count_urgent(self) -> None:
         """Count the `urgent` ones again, after a change of what makes one urgent."""
         waiting = chain.from_iterable(self._waiting.values())
@@ -216,7 +211,7 @@ class WithdrawalQueue(Feature):
             return withdrawal.fee >= token.payout_fee_units
         later = self.context.later_tokens.get(withdrawal.token)
         dust = dust_units(token) if later is None else DUST_VOID_BONDS * later.size_units
-        return self._is_dust_urgent or withdrawal.units > dust
+        return withdrawal.units > dust
 
     def _put(self, queue: _Queue, request: ActionContext, action: Withdraw) -> None:
         account, token, units = request.account, action.token, action.units
@@ -254,17 +249,6 @@ class WithdrawalQueue(Feature):
             for _, items in turns:
                 for account, withdrawal in items:
                     self._enter(queue, accounts[account], withdrawal)
-
-
-class DustAwaitsRollups(Feature):
-    """The rule that dust of a token without a payout fee causes no rollup block.
-
-    A larger withdrawal has a real cost: its owner either pays the gas of a claim, or loses it.
-    """
-
-    def __init__(self, context: ExchangeContext) -> None:
-        super().__init__(context)
-        context.the(WithdrawalQueue).defer_dust()
 
 
 def _first_paid(

@@ -145,12 +145,12 @@ class AllOrNones:
         """Whether any in this market is still to be tried against the book as it is."""
         return any(queue.has_changed for queue in self._queues[market].values())
 
-    def work(self, markets: Sequence[int], least: int) -> Iterator[None]:
+    def work(self, markets: Sequence[int]) -> Iterator[None]:
         """Place those that can be filled now in these markets; pauses after each."""
         sides = (queue for market in markets for queue in self._queues[market].values())
         queues = [queue for queue in sides if queue.has_changed]
         for queue in queues:
-            yield from queue.work(max(least, TRIES_PER_BLOCK_MAX // len(queues)))
+            yield from queue.work(max(1, TRIES_PER_BLOCK_MAX // len(queues)))
 
 
 def _is_fillable(parent: Parent) -> bool:

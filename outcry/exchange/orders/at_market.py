@@ -80,11 +80,11 @@ class AtMarkets:
         queues = self._queues[market].values()
         return any(next(iter(queue.values())).finds_offers for queue in queues if queue)
 
-    def work(self, markets: Sequence[int], least: int) -> Iterator[None]:
+    def work(self, markets: Sequence[int]) -> Iterator[None]:
         """Place those that find offers in these markets; pauses after each."""
         queues = [queue for market in markets for queue in self._queues[market].values() if queue]
         for queue in queues:
-            for _ in self._meter.turns(max(least, CHILD_ORDERS_PER_BLOCK_MAX // len(queues))):
+            for _ in self._meter.turns(max(1, CHILD_ORDERS_PER_BLOCK_MAX // len(queues))):
                 parent = next(iter(queue.values()), None)
                 if parent is None or not parent.finds_offers:
                     break  # nor do those behind it

@@ -176,16 +176,11 @@ class Offers(Feature):
         self.context.money.check_free(account, token, units, "the offer")
         self.context.money.reserve(account, token, units)
         engine.placed = number = engine.placed + 1
-        offer = PrivateOffer(self, number, request, action, order.size, engine.first_carry)
+        offer = PrivateOffer(self, number, request, action, order.size, carry=0)
         self._enter(offer)
         if action.until_ms:
             self._ends.put(number, account, action.until_ms)
         engine.emit(Offered(request.source, request.position, number, account.address, action))
-
-    def forget_carries(self) -> None:
-        """Let the fees on what is taken from now on be rounded by themselves."""
-        for offer in self._open.values():
-            offer.carry = 0
 
     def _enter(self, offer: PrivateOffer) -> None:
         """Let an offer be found."""
@@ -242,7 +237,7 @@ class Offers(Feature):
         owner_fee, offer.carry = divmod(
             offer.carry + gets[1] * book.maker_ppm[owner.owner.tier], PPM
         )
-        taker_fee = (engine.first_carry + gives[1] * book.taker_ppm[taker.owner.tier]) // PPM
+        taker_fee = gives[1] * book.taker_ppm[taker.owner.tier] // PPM
         engine.pay(owner, gets[0], gets[1], owner_fee)
         engine.pay(taker, gives[0], gives[1], taker_fee)
         return owner_fee, taker_fee

@@ -17,7 +17,7 @@ halted, they wait until that is over.
 """
 
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import TypeAlias
 
@@ -65,6 +65,7 @@ from outcry.exchange.types.faults import (
     StateCorrupt,
 )
 from outcry.exchange.types.genesis import Market
+from outcry.exchange.work.allowances import Allowances
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 
@@ -181,7 +182,7 @@ class Parent:
     @property
     def has_allowance(self) -> bool:
         """Whether its owner can pay for the work of a child."""
-        return not self.parents.is_overdrawn(self.account)
+        return not self.parents.context.the(Allowances).is_overdrawn(self.account)
 
     def place(self, lots: int) -> None:
         """Place a child of this many lots. If it is refused, the parent ends."""
@@ -206,8 +207,6 @@ class Parents(Feature):
         super().__init__(context)
         engine = context.engine
         self.books = engine.books
-        self.is_overdrawn: Callable[[Account], bool] = lambda _: False
-        """Says whether an account's owner has used up its work; set by the allowances."""
         self._children: dict[int, Parent] = {}  # by the child's number, until it was seen to end
         self._twaps = Twaps(engine.books, engine.meter)
         self._participants = Participants(len(engine.books), context.accounts, engine.meter)
@@ -290,14 +289,6 @@ class Parents(Feature):
         """How far its clock is behind block time."""
         return self._twaps.stood_ms[parent.market] if isinstance(parent.action, Twap) else 0
 
-    def ignore_owners(self) -> None:
-        """From now on let orders that follow the volume not follow their own owner."""
-        self._participants.ignores_owners = True
-
-    def use_newest_volume(self) -> None:
-        """From now on let orders that follow the volume count all trades before their turn."""
-        self._participants.uses_newest_volume = True
-
     def resume(self) -> None:
         """Let clocks go on."""
         self._twaps.begin_block(self.context.before_ms, self.context.time_ms)
@@ -305,21 +296,21 @@ class Parents(Feature):
     def work(self) -> Iterator[None]:
         """Place the children whose turn has come with a block; pauses after each of them.
 
+        Markets share the block's limits, but each may place one child however many there are.
         The caller has to have its trades heard, and place what follows from them.
         """
         pauses = self.context.the(Pauses)
         if self in pauses.features:
             return
-        least = 0 if self.context.get(TurnForEveryMarket) is None else 1  # for each market
         watched = [book.market for book in self.books if book.watched]
         if watched:
-            yield from self._at_markets.work(watched, least)
+            yield from self._at_markets.work(watched)
         if not pauses.of(Twap.__name__):
-            yield from self._twaps.work(least)
+            yield from self._twaps.work()
         if not pauses.of(Participate.__name__):
-            yield from self._participants.work(self.context.time_ms, least)
+            yield from self._participants.work(self.context.time_ms)
         if watched and not pauses.of(AllOrNone.__name__):
-            yield from self._all_or_nones.work(watched, least)
+            yield from self._all_or_nones.work(watched)
 
     def due_ms(self) -> int:
         for market in (book.market for book in self.books if book.watched):
@@ -429,21 +420,6 @@ class Parents(Feature):
         self._twaps.restore(record.twaps, self.context.time_ms, accounts)
         self._participants.restore(record.participants, accounts)
         self._all_or_nones.restore(record.tried)
-
-
-class FollowingOthers(Feature):
-    """The rule that an owner's own trades do not count for its percentage-of-volume orders."""
-
-    def __init__(self, context: ExchangeContext) -> None:
-        super().__init__(context)
-        context.the(Parents).ignore_owners()
-
-
-class TurnForEveryMarket(Feature):
-    """The rule that markets share a block's child orders, and that each may always place one.
-
-    Without this, the share of each is none if parent orders wait in hundreds of markets.
-    """
 
 
 def _check(book: Book, action: ParentAction) -> None:

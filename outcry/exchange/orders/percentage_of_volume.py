@@ -5,11 +5,11 @@ rounded down, less what it was allowed before. What the book does not offer with
 moment is not caught up: it would be more than the order's part of what is traded later.
 
 The volume is that of all trades but those that such orders make themselves, of any owner. So
-two of them never feed each other, and one never feeds itself. With `ignores_owners`, trades of its
-owner's accounts do not count for an order either: it follows others only.
+two of them never feed each other, and one never feeds itself. Trades of its owner's accounts do
+not count for an order either: it follows others only.
 
-Stop orders may trade between two children. With `uses_newest_volume` each order counts up to its
-own turn. Without it, a trade of its owner in between can make its child's size negative.
+Stop orders may trade between two children, so each order counts up to its own turn. Otherwise a
+trade of its owner in between could make its child's size negative.
 """
 
 from __future__ import annotations
@@ -75,8 +75,6 @@ class Participants:
     """
 
     def __init__(self, markets: int, accounts: Accounts, meter: WorkMeter) -> None:
-        self.ignores_owners = False
-        self.uses_newest_volume = False
         self._accounts, self._meter = accounts, meter
         self._shares: defaultdict[tuple[int, Account], dict[int, Share]] = defaultdict(dict)
         """By market and main account, then by the order's number."""
@@ -119,13 +117,13 @@ class Participants:
             return
         market, size = event.market, event.size
         self._volumes[market] += size
-        if self.ignores_owners and self._shares:
+        if self._shares:
             known = self._accounts.known
             for owner in {known(event.maker_account).owner, known(event.taker_account).owner}:
                 for share in self._shares.get((market, owner), {}).values():
                     share.begin += size  # as if it had come that much later
 
-    def work(self, time_ms: int, least: int) -> Iterator[None]:
+    def work(self, time_ms: int) -> Iterator[None]:
         """End those whose time is over, and place the children of the others; pauses after each."""
         for account, number in self._ends.take(time_ms, CHILD_ORDERS_PER_BLOCK_MAX):
             parent_of(account, number).end("over")
@@ -135,14 +133,13 @@ class Participants:
             if turns.is_due(self._volumes[market])
         ]
         for turns, volume in due:
-            children = max(least, CHILD_ORDERS_PER_BLOCK_MAX // len(due))
+            children = max(1, CHILD_ORDERS_PER_BLOCK_MAX // len(due))
             orders = turns.take(volume, children)
             for _, (account, number) in zip(self._meter.turns(children), orders, strict=False):
                 parent = parent_of(account, number)
                 if parent.until_ms <= time_ms or parent.share is None:
                     continue  # it ends with one of the next blocks
-                traded = self._volumes[parent.market] if self.uses_newest_volume else volume
-                lots = min(parent.share.allow(traded), parent.left)
+                lots = min(parent.share.allow(self._volumes[parent.market]), parent.left)
                 if lots and parent.finds_offers and parent.has_allowance:
                     parent.place(lots)
                     self._own = parent.child

@@ -16,7 +16,6 @@ from typing import Protocol
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Admitted
-from outcry.exchange.feature import Feature
 from outcry.exchange.matching.book import Book, BookSide, Order
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX, is_cancellable
 from outcry.exchange.matching.fillability import RESTING
@@ -71,13 +70,6 @@ class GroupRules(Protocol):
 
     def end(self, account: Account, source: bytes) -> None:
         """Finish the envelope after its last action."""
-
-
-class CheckedPartners(Feature):
-    """The rule that a trial checks the kind of the order that a conditional one names as `other`.
-
-    Without it, a group can pass its trial and then be carried out without that conditional order.
-    """
 
 
 def are_possible(context: ExchangeContext, account: Account, item: Admitted) -> bool:
@@ -141,7 +133,6 @@ class Trial:
 
     def __init__(self, context: ExchangeContext, account: Account) -> None:
         self._engine = context.engine
-        self._checks_partners = context.get(CheckedPartners) is not None
         self.account = account
         self._free = [0] * len(account.wallets)
         for token, wallet in account.wallets.used():
@@ -321,7 +312,7 @@ class Trial:
         """Whether the order with this client id can end together with a conditional order."""
         if not self._is_held(market, client_id):
             return False
-        if not self._checks_partners or (market, client_id) in self._new:
+        if (market, client_id) in self._new:
             return True
         holder = self.account.clients[market, client_id]
         if isinstance(holder, Waiting):

@@ -76,7 +76,7 @@ class Twaps:
         begin_ms = self._time_ms - stood_ms
         self._markets.put(parent.market, parent.number, parent.account, begin_ms)
 
-    def work(self, least: int) -> Iterator[None]:
+    def work(self) -> Iterator[None]:
         """Place the slices that are due; pauses after each."""
         due = [
             (timetable, clock_ms)
@@ -85,7 +85,7 @@ class Twaps:
             and not self._books[market].is_calling
         ]
         for timetable, clock_ms in due:
-            yield from self._work(timetable, clock_ms, max(least, SLICES_PER_BLOCK_MAX // len(due)))
+            yield from self._work(timetable, clock_ms, max(1, SLICES_PER_BLOCK_MAX // len(due)))
 
     def _work(self, timetable: Timetable, clock_ms: int, slices: int) -> Iterator[None]:
         orders = timetable.take(clock_ms, slices)

@@ -32,6 +32,8 @@ EPOCHS: Final = Pause("feature", "epochs")
 """The last resort for what even a paused inbox and paused convictions do: follow the validators."""
 FILLS: Final = Pause("feature", "fills")
 """The last resort for what even paused triggers do: tell waiting orders what has traded."""
+RELEASES: Final = Pause("feature", "releases")
+"""The last resort for what even a paused action does: free reserved money."""
 
 
 class Paused(AccountEvent, tag=140):

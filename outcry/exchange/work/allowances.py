@@ -1,4 +1,4 @@
-"""The rule that work is charged to its owner's allowance, and what refills the allowances.
+"""The owners' allowances, to which their work is charged, and what refills them.
 
 An owner's money is what rollup blocks have published, and its deposits since. A full rollup block
 values all accounts at one instant, with stakes, margins and liquidity, so money that is passed from
@@ -14,11 +14,8 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.money.deposits import Deposits
-from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.light_rollups import LightRollups
 from outcry.exchange.money.rollups import Rollups
-from outcry.exchange.orders.parents import Parents
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.events import Event, RollupCut
 from outcry.exchange.work.allowance import Allowance, AllowanceTable
@@ -66,12 +63,7 @@ class Allowances(Feature):
         self.billing = Billing(self.table, context.engine.meter)
         self._other_funds: Counter[Account] = Counter()  # by owner
         self.on_pauses_changed()
-        if context.height:  # otherwise nothing is published yet, or `restore` follows
-            self._count_published(context.accounts.by_index)
         context.the(Rollups).on_published = self._count_published
-        context.the(Deposits).on_credited = self._add_funds
-        context.the(Fees).on_collected = self.billing.credit_fee
-        context.the(Parents).is_overdrawn = self.is_overdrawn
 
     def on_pauses_changed(self) -> None:
         self.context.engine.meter.is_enforced = self not in self.context.the(Pauses).features
@@ -123,13 +115,14 @@ class Allowances(Feature):
     def count_deposit(self, account: Account, token: int, units: int) -> None:
         """Let `other_funds` that have just come in count before the next rollup block."""
         self._add_value(self._other_funds, account, token, units)
-        self._add_funds(account, token, units)
+        self.add_funds(account, token, units)
 
     def _add_value(self, funds: Counter[Account], account: Account, token: int, units: int) -> None:
         owner = account.owner
         funds[owner] = min(funds[owner] + self.table.value(token, units), AMOUNT_MAX)
 
-    def _add_funds(self, account: Account, token: int, units: int) -> None:
+    def add_funds(self, account: Account, token: int, units: int) -> None:
+        """Count a deposit towards its owner's money, before a rollup block publishes it."""
         self._set_funds(account, self.table.of(account).funds + self.table.value(token, units))
 
     def _set_funds(self, account: Account, funds: int) -> None:

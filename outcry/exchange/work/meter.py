@@ -31,8 +31,8 @@ TURN_WORK: Final = 20  # a triggered or child order with more work uses several 
 class WorkMeter:
     """Counts units of work, among them the steps that are `used` in pools, and limits envelopes.
 
-    Only differences of the counts mean anything, so it is no part of the state. It counts under
-    every version of the protocol, but limits more than steps only while it `is_enforced`.
+    Only differences of the counts mean anything, so it is no part of the state. It always counts,
+    but limits more than steps only while the exchange's allowances run: then it `is_enforced`.
     `has_refused` says whether the last envelope has run into its limit of work. `prepaid`
     counts the units that are paid for in another way, and charged to no allowance.
     """

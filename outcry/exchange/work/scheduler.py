@@ -53,7 +53,7 @@ class Progress(NamedTuple):
 
     waiting: frozenset[bytes]
     resumed: frozenset[bytes]
-    carried: tuple[Admitted, ...] = ()
+    carried: tuple[Admitted, ...]
 
 
 def check_under_way(room: int | None, under_way: int) -> None:
@@ -63,78 +63,23 @@ def check_under_way(room: int | None, under_way: int) -> None:
 
 
 class Scheduler:
-    """The scheduler before version 8: a block executes all its envelopes, whatever they cost."""
+    """Charges each envelope to its owner, and gives each block a budget."""
 
     def __init__(self, context: ExchangeContext, dispatcher: Dispatcher) -> None:
         self._context, self._dispatcher = context, dispatcher
         self._commitments, self._pauses = context.the(Commitments), context.the(Pauses)
-        self._done: Done = set()
-
-    def check(self, account: Account, item: Admitted) -> None:
-        """Check that a node may take a transaction. Errors: `Overdrawn`, `EnvelopesWait`."""
-
-    def sealed_max(self, _account: Account) -> int | None:
-        """How many sealed envelopes an account may have under way; None for any number."""
-        return None
-
-    def pace(self, _account: Account) -> Pace | None:
-        """The bounds on an account's large envelopes, if there are any."""
-        return None
-
-    def count_carried(self, _account: Account) -> int:
-        """How many envelopes of an account's owner earlier blocks have left."""
-        return 0
-
-    def carried(self) -> list[Admitted]:
-        """The transactions that earlier blocks have left, in their order."""
-        return []
-
-    def begin_block(self, _block: BlockInput) -> None:
-        """Begin the transactions of a block."""
-        self._done = set()
-
-    def charge_authorization(self, account: Account) -> None:
-        """Count the work of an authorization, which is never refused for it."""
-
-    def cancel_first(self, envelopes: Sequence[Acting]) -> None:
-        """Carry out the cancellations that precede all other actions of their block."""
-        if self._pauses.in_force:
-            envelopes = [one for one in envelopes if not self._pauses.concern(*one)]
-        self._done |= cancel_first(self._context.engine, self._has_priority, envelopes)
-
-    def _has_priority(self, market: int) -> bool:
-        # Where the book has closed, nobody leaves before the auction.
-        return market in self._context.cancels_first and market not in self._commitments.closed
-
-    def execute(self, envelopes: Iterable[Acting]) -> None:
-        """Carry out the actions of a block's envelopes."""
-        for account, item in envelopes:
-            self._dispatcher.act_all(account, item, self._done)
-
-    def forget_revoked(self) -> None:
-        """Forget the keys that this block has revoked, once no accepted envelope can use them."""
-        self._context.the(Owners).revoked.clear()
-
-    def end_block(self) -> Progress:
-        """Say which transactions wait after the block."""
-        return Progress(*self._commitments.note_waiting())
-
-
-class MeteredScheduler(Scheduler):
-    """The scheduler that charges each envelope to its owner, and gives each block a budget."""
-
-    def __init__(self, context: ExchangeContext, dispatcher: Dispatcher) -> None:
-        super().__init__(context, dispatcher)
         allowances = context.the(Allowances)
         self._table, self._billing = allowances.table, allowances.billing
         self._meter, self._carry_over = context.engine.meter, context.the(CarryOver)
         self._budget = BLOCK_UNITS_MAX
+        self._done: Done = set()
         self._resumed: list[Admitted] = []
         self._verdicts: Mapping[bytes, bool] = {}
 
     # ---- admission ----------------------------------------------------------------------------
 
     def check(self, account: Account, item: Admitted) -> None:
+        """Check that a node may take a transaction. Errors: `Overdrawn`, `EnvelopesWait`."""
         allowance, now_ms = self._table.of(account), self._context.time_ms
         if isinstance(item.transaction, Authorization):
             if wait_ms := allowance.signed.wait_ms(now_ms):
@@ -166,12 +111,14 @@ class MeteredScheduler(Scheduler):
             raise Overdrawn("worked faster than their allowance refills, as many do now", wait_ms)
 
     def sealed_max(self, account: Account) -> int | None:
+        """How many sealed envelopes an account may have under way; None for any number."""
         if not self._meter.is_enforced:
             return None
         allowance = self._table.of(account)
         return (allowance.available(self._context.time_ms) + allowance.size) // SEALED_WORK
 
     def pace(self, account: Account) -> Pace | None:
+        """The bounds on an account's large envelopes; None while the allowances are paused."""
         if not self._meter.is_enforced:
             return None
         allowance, now_ms = self._table.of(account), self._context.time_ms
@@ -183,12 +130,15 @@ class MeteredScheduler(Scheduler):
     # ---- the budget of a block ----------------------------------------------------------------
 
     def count_carried(self, account: Account) -> int:
+        """How many envelopes of an account's owner earlier blocks have left."""
         return self._carry_over.count(account)
 
     def carried(self) -> list[Admitted]:
+        """The transactions that earlier blocks have left, in their order."""
         return [_admitted(one) for one in self._carry_over.queue if not one.cancels_first]
 
     def begin_block(self, block: BlockInput) -> None:
+        """Begin the transactions of a block, with a new budget."""
         carry_over = self._carry_over
         self._budget = carry_over.budget or BLOCK_UNITS_MAX
         self._done, self._resumed = carry_over.done, []
@@ -202,6 +152,7 @@ class MeteredScheduler(Scheduler):
             )
 
     def cancel_first(self, envelopes: Sequence[Acting]) -> None:
+        """Carry out the cancellations that precede all other actions of their block."""
         for account, item in envelopes:
             if not has_cancellations(item):
                 continue
@@ -211,6 +162,7 @@ class MeteredScheduler(Scheduler):
                 self._carry_over.add(_carried(item, cancels_first=True))
 
     def execute(self, envelopes: Iterable[Acting]) -> None:
+        """Carry out what earlier blocks have left, and then this block's envelopes."""
         carry_over = self._carry_over
         for _ in range(len(carry_over.queue)):
             if self._budget <= 0:
@@ -262,6 +214,7 @@ class MeteredScheduler(Scheduler):
         return Expired(last_valid, height) if last_valid < height else None
 
     def forget_revoked(self) -> None:
+        """Refuse the waiting envelopes of keys that this block has revoked, and forget the keys."""
         carry_over, revoked = self._carry_over, self._context.the(Owners).revoked
         for _ in range(len(carry_over.queue) if revoked else 0):
             carried = carry_over.take()
@@ -273,18 +226,20 @@ class MeteredScheduler(Scheduler):
             elif not carried.cancels_first:
                 self._resumed.append(_admitted(carried))
                 self._context.engine.emit(Rejected(carried.id, KeyNotAuthorized.code))
-        super().forget_revoked()
+        revoked.clear()
 
     def end_block(self) -> Progress:
-        auctions = super().end_block()
+        """Say which transactions wait after the block."""
+        for_auctions, after_auctions = self._commitments.note_waiting()
         queued, left = self._carry_over.note_waiting()
-        waiting = auctions.waiting | queued
+        waiting = for_auctions | queued
         carried = tuple(item for item in self._resumed if item.id in left)
-        return Progress(waiting, (auctions.resumed | left) - waiting, carried)
+        return Progress(waiting, (after_auctions | left) - waiting, carried)
 
     # ---- allowances ---------------------------------------------------------------------------
 
     def charge_authorization(self, account: Account) -> None:
+        """Count the work of an authorization, which is never refused for it."""
         self._table.of(account).signed.charge(ENVELOPE_WORK, self._context.time_ms)
 
     def _take_turn(self, account: Account, item: Admitted) -> None:
@@ -309,11 +264,17 @@ class MeteredScheduler(Scheduler):
         billing, before = self._billing, self._meter.work
         room = billing.begin(account, self._context.time_ms, ENVELOPE_WORK)
         if not billing.is_overdrawn or self._room_with_exits(account, item, room) > 0:
-            super().cancel_first([(account, item)])
+            if not (self._pauses.in_force and self._pauses.concern(account, item)):
+                engine = self._context.engine
+                self._done |= cancel_first(engine, self._has_priority, [(account, item)])
             billing.charge()
         else:
             billing.waive()
         self._budget -= self._meter.work - before
+
+    def _has_priority(self, market: int) -> bool:
+        # Where the book has closed, nobody leaves before the auction.
+        return market in self._context.cancels_first and market not in self._commitments.closed
 
     def _room_with_exits(self, account: Account, item: Admitted, room: int) -> int:
         """The units that an overdrawn owner has for an envelope; exits have their own bucket."""

@@ -6,6 +6,7 @@ from outcry.exchange import EntryKind
 from outcry.exchange.due import NOW
 from outcry.exchange.money import light_rollups, rollups
 from outcry.exchange.money.light_rollups import FULL_INTERVAL_MS_MAX, LightRollups
+from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
 from outcry.exchange.money.system_accounts import pool_address
 from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import Pay, RequestFullRollup, Transfer, Withdraw
@@ -219,7 +220,7 @@ def test_while_the_vault_is_behind_only_epochs_add_blocks_and_those_are_full(wor
     while not exchange.rollups.is_vault_behind:
         world.do(ann, withdrawal(ann, 100))
         assert world.wait()
-    assert exchange.rollups.number == settled + light_rollups.UNFINALIZED_ITEMS_MAX + 1
+    assert exchange.rollups.number == settled + UNSETTLED_ITEMS_MAX + 1
     assert codes(world.ask(ann, RequestFullRollup(QUOTE, PRICE))) == [FullRollupRefused.code]
     assert world.wait(FULL_INTERVAL_MS_MAX) is None
     height = world.begin().rollup.height

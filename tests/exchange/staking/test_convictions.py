@@ -4,7 +4,7 @@ import pytest
 from msgspec import structs
 
 from outcry.exchange import Accusation, BlockInput, Observation, SignedRollup
-from outcry.exchange.money.light_rollups import UNFINALIZED_ITEMS_MAX
+from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
 from outcry.exchange.snapshots import take
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys
 from outcry.primitives import bls, codec, sections
@@ -92,7 +92,7 @@ def test_an_objection_costs_no_stake(world, content):
 def test_numbers_that_lost_blocks_may_have_used_convict_nobody_after_a_joint_restart(world):
     world.begin()
     kept, skipped = world.exchange.rollups.number, 3
-    last = kept + UNFINALIZED_ITEMS_MAX + 1 + skipped
+    last = kept + UNSETTLED_ITEMS_MAX + 1 + skipped
     world.epoch += skipped
     world.begin()
     world.begin()

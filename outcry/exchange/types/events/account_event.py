@@ -12,7 +12,7 @@ _WORD: Final = re.compile("(?<=[a-z])(?=[A-Z])")  # where the next one begins
 class AccountEvent(Event):
     """An event that `account` has caused with the transaction `source`.
 
-    What a later version of the protocol adds inherits from this. A field `market` is a number.
+    The events of features inherit from this. A field `market` is a number.
     """
 
     source: Bytes32

@@ -110,7 +110,7 @@ class NotTogether(ActionFault, code="E242"):
     """An all-or-none envelope holds an action that may trade or cannot be checked beforehand.
 
     Cancellations, replacements and orders that rest or wait can go together, each order once.
-    From protocol 7 on, so can payments, and one trade or change of liquidity in each spot market.
+    So can payments, and one trade or change of liquidity in each spot market.
     """
 
     advice = "send that action by itself"

@@ -159,9 +159,6 @@ class Amm(Custodian):
         return self.custody.holders()
 
     def revalued(self) -> Iterable[Account]:
-        return self.custody.revalued()
-
-    def always_revalued(self) -> Iterable[Account]:
         self.custody.revalued()  # so that `holdings` can use the cache
         return self.holders()
 

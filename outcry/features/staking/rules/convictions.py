@@ -16,7 +16,7 @@ from msgspec import field
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.governance.epoch_length import EPOCH_FACTOR, EpochLength
-from outcry.exchange.money.rollups import Rollups
+from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX, Rollups
 from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.block import EpochInput, Observation
 from outcry.features.staking.rules.stakes import Staking
@@ -77,7 +77,7 @@ class Convictions(StakedFeature):
         if skipped > 0:
             rollups = self.context.the(Rollups)
             first = rollups.number + 1
-            last = first + rollups.unsettled_max + skipped
+            last = first + UNSETTLED_ITEMS_MAX + skipped
             if (length := self.context.get(EpochLength)) is not None and length.changed_ms:
                 last += (EPOCH_FACTOR - 1) * (skipped + 1)
             self._reused.append((first, last))

@@ -216,7 +216,7 @@ def test_a_rollup_block_revalues_only_the_ranges_that_the_price_has_met():
     world.do(world.carol, add(600, 1_200))
     assert world.wait(terms.DAY_MS).rollup
     world.do(world.bob, take(BUY, 100))
-    assert {one.address for one in world.amm.revalued()} == {
+    assert {one.address for one in world.amm.custody.revalued()} == {
         world.alice.address,
         world.pool.account.address,
     }

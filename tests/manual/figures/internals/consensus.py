@@ -30,7 +30,7 @@ from outcry.consensus.restart_plan import SKIPPED_AHEAD_MS_MAX
 from outcry.consensus.sequencer import PENDING_HEIGHTS_MAX
 from outcry.consensus.timing import RIDE_MS_MAX, ROUND_TIMEOUT_MS_MAX
 from outcry.exchange.exchange import LIFETIME_HEIGHTS_MAX
-from outcry.exchange.money.light_rollups import UNFINALIZED_ITEMS_MAX
+from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
 from outcry.features.perpetuals.service.oracle.reporting import MOVE_PPM_MAX
 from outcry.node.agreement.pace import (
     BUSY_PERCENT_MAX,
@@ -73,7 +73,7 @@ FIGURES = [
     f"at most {CHAIN_BLOCKS_ITEMS_MAX} blocks or {CHAIN_BYTES_MAX // 2**20} MiB",
     f"its first answer after {CHAIN_TURN_MS_MAX // 1_000} s",
     f"more than {SKIPPED_AHEAD_MS_MAX // 3_600_000} hours beyond",
-    f"at most the next {UNFINALIZED_ITEMS_MAX + 1}, and one more",
+    f"at most the next {UNSETTLED_ITEMS_MAX + 1}, and one more",
     f"{EVERY[USUAL.resend_ms]} while the round lasts",
     f"at least every {Pacemaker(USUAL).idle_ride_due_ms} ms to tell the time",
     f"does not come within {RIDE_MS_MAX} ms",

@@ -2,8 +2,7 @@
 computes its gas."""
 
 from outcry.exchange.money.inbox import REQUESTS_PER_BLOCK_ITEMS_MAX
-from outcry.exchange.money.light_rollups import UNFINALIZED_ITEMS_MAX
-from outcry.exchange.money.rollups import CHANGED_ITEMS_MAX, SILENCE_MS_MAX, UNSETTLED_ITEMS_MAX
+from outcry.exchange.money.rollups import SILENCE_MS_MAX, UNSETTLED_ITEMS_MAX
 from outcry.features.perpetuals.rules.feature import ROLLUP_MOVE_PPM
 from outcry.node.config import EvmSection
 from outcry.node.genesis.network_file import DAY_S, WINDOW_S_MIN, NetworkFile
@@ -15,7 +14,6 @@ from outcry.settlement.access.rollup_calls import PARTS_IN_FLIGHT_ITEMS_MAX
 from outcry.settlement.compile import ROOM
 
 _HOURS = {6: "six"}
-_NUMBERS = {4: "four"}
 _DEFAULTS = dict(
     zip(NetworkFile.__struct_fields__[-len(NetworkFile.__struct_defaults__) :],
         NetworkFile.__struct_defaults__,
@@ -37,10 +35,8 @@ FIGURES = [
     "180 days after the opening",
     "up to 256 tokens",
     f"up to {REQUESTS_PER_BLOCK_ITEMS_MAX} requests in a block",
-    f"when more than {CHANGED_ITEMS_MAX:,} accounts have changed",
     f"when the last one is {_HOURS[SILENCE_MS_MAX // 3_600_000]} hours old",
-    f"more than {_NUMBERS[UNSETTLED_ITEMS_MAX]} rollup blocks behind",
-    f"it may be {UNFINALIZED_ITEMS_MAX} behind",
+    f"more than {UNSETTLED_ITEMS_MAX} rollup blocks behind",
     f"up to {PAYOUTS_PER_TRANSACTION_MAX} in one transaction",
     f"with at most {PAYMENT_GAS_MAX:,} gas",
     f"at least {WINDOW_S_MIN // 60} minutes",
