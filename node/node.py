@@ -393,7 +393,7 @@ class Node:
                 raise
         if status is not None:
             self._waker.envelope_found(name)
-        elif self.ledger.due_ms is not None:  # else the network never rests
+        else:
             self._waker.envelope_missing(name)
         return status
 

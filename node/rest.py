@@ -27,17 +27,17 @@ MISSING_ITEMS_MAX: Final = 1_024  # further ones are waited for even if they tur
 WAKES_PER_SECOND: Final = 2.0  # requests of one peer; more are refused
 
 
-def block_time_now(time_ms: int, due_ms: int | None, now_ms: int) -> int:
+def block_time_now(time_ms: int, due_ms: int, now_ms: int) -> int:
     """The time that the newest block would have if the network did not rest.
 
     `time_ms` is its real one. If blocks are overdue, this time stands still, too.
     """
-    return max(time_ms, min(now_ms - LAG_MS, due_ms or 0, time_ms + REST_MS_MAX))
+    return max(time_ms, min(now_ms - LAG_MS, due_ms, time_ms + REST_MS_MAX))
 
 
-def is_rest(time_ms: int, due_ms: int | None, now_ms: int) -> bool:
+def is_rest(time_ms: int, due_ms: int, now_ms: int) -> bool:
     """Whether the newest block, of `time_ms`, is older than usual although no other is due."""
-    return time_ms < now_ms - LAG_MS <= min(due_ms or 0, time_ms + REST_MS_MAX)
+    return time_ms < now_ms - LAG_MS <= min(due_ms, time_ms + REST_MS_MAX)
 
 
 class Waker:

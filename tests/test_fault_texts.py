@@ -25,7 +25,7 @@ from outcry.features.marketplace.types.terms import DAY_MS, REVIEW_MS
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX, REST_MS
 from outcry.features.notes.rules.limits import SECOND_ITEMS_MAX
 from outcry.features.rooms.rules import ROOMS_ITEMS_MAX
-from outcry.features.staking.rules.elections import VALIDATORS_REGISTERED_MAX
+from outcry.features.staking.rules.registry import VALIDATORS_REGISTERED_MAX
 from outcry.primitives.ipfs.dagpb import LINKS_MAX
 from outcry.primitives.notes.cover import STANDARD_DIGITS
 from outcry.primitives.runtime.installing import EXTRAS

@@ -22,8 +22,8 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.protocol import FEATURE_OF
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.genesis import SEATS_MAX, ExchangeGenesis, Token
-from outcry.features.staking.rules.elections import VALIDATORS_REGISTERED_MAX
 from outcry.features.staking.rules.payouts import Payouts
+from outcry.features.staking.rules.registry import VALIDATORS_REGISTERED_MAX
 from outcry.features.staking.types.actions import Join
 from outcry.features.staking.types.ballots import CHOICES_ITEMS_MAX, SetBallot
 from outcry.features.staking.types.checks import AnswerCheck

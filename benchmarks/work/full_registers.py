@@ -22,7 +22,7 @@ from outcry.features.marketplace.rules.feature import Marketplace
 from outcry.features.marketplace.rules.listings import SELLER_LISTINGS_ITEMS_MAX
 from outcry.features.marketplace.rules.purchases import BUYER_PURCHASES_ITEMS_MAX
 from outcry.features.marketplace.types.actions import Delist, SetArbiter, SetListing, Variant
-from outcry.features.staking.rules.elections import VALIDATORS_REGISTERED_MAX
+from outcry.features.staking.rules.registry import VALIDATORS_REGISTERED_MAX
 from outcry.features.staking.types.actions import Join, RotateKeys, TopUp
 from outcry.features.staking.types.admission import AdmitValidator, SetAdmission
 from outcry.features.staking.types.ballots import CHOICES_ITEMS_MAX, SetBallot

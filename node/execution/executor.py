@@ -100,7 +100,7 @@ class ExecutedBlock:
 
     `next_set` is the set of the next epoch, as bytes, where the block is the first of its epoch.
     `refused` are the accounts of the envelopes that were refused whole, by id.
-    `due_ms` is the block time up to which the network may rest, if its protocol has rests.
+    `due_ms` is the block time up to which the network may rest.
     `is_awaited` means that its envelopes are to have a checkpoint soon.
     """
 
@@ -109,7 +109,7 @@ class ExecutedBlock:
     is_checkpoint: bool
     next_set: bytes | None
     refused: Mapping[bytes, bytes]
-    due_ms: int | None = None
+    due_ms: int = NOW
     is_awaited: bool = False
 
     def event(self) -> Executed:
@@ -374,8 +374,6 @@ class Execution:
     def _input(self, block: Block, verdicts: Verdicts, proofs: Mapping[bytes, bool]) -> BlockInput:
         """What the exchange gets of the next block."""
         epoch = self.begin(block)
-        if epoch and self.participation:
-            epoch = self.participation.with_scores(epoch)
         observations, prices, reports = [], [], []
         for link in block.links:
             observation = self._observation(link.observation)
@@ -418,7 +416,7 @@ class Execution:
             beacon = self.participation.mix_beacon(openings, self.exchange.leases, block.time_ms)
             if beacon is not None:
                 self.exchange.hear_beacon(beacon)
-            self.participation.count_in_days(self.exchange.validator_day_ms, block.time_ms)
+            self.participation.count_in_days(self.exchange.genesis.validator_day_ms, block.time_ms)
             if given.epoch is not None:
                 self.participation.follow_parameters(self.exchange)
                 self.participation.after(self.exchange.roster())

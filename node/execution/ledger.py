@@ -151,8 +151,8 @@ class Ledger:
         return self._execution.time_ms
 
     @property
-    def due_ms(self) -> int | None:
-        """The block time up to which the network may rest; None if its protocol has no rests."""
+    def due_ms(self) -> int:
+        """The block time up to which the network may rest."""
         return self._execution.due_ms
 
     @property

@@ -107,8 +107,6 @@ class Rollups:
         """Whether this validator knows what it signed before it was started."""
         self.is_silent: Callable[[], bool] = lambda: False
         """Whether its journal was restored or lost, or is ahead of its blocks."""
-        self.is_objection_exempt: Callable[[], bool] = lambda: True
-        """Whether the rules in force slash nobody for an objection."""
 
     # What the node tells
 
@@ -395,7 +393,7 @@ class Rollups:
         Return the objections once they have a quorum. Errors: those of storage.
         """
         slots = self._slots
-        if slots is None or not self.may_sign() or not self.is_objection_exempt():
+        if slots is None or not self.may_sign():
             return None
         if self._objection is None or self._objection.number != number:
             signers = await self.signers_after(number - 1)

@@ -1,20 +1,26 @@
 """What consensus and the exchange tell each other when an epoch begins."""
 
-from collections.abc import Iterable, Mapping
-
-from msgspec import structs
+from collections.abc import Iterable
 
 from outcry.consensus import ValidatorSet
-from outcry.consensus.participation import Candidate, Judgement, Standing
+from outcry.consensus.participation import Candidate, Judgement
 from outcry.exchange import EpochInput, Registration, VerdictInput, WeightInput
-from outcry.exchange.types.block import ScoredEpochInput, VoterInput
+from outcry.exchange.types.block import VoterInput
 
 
 def epoch_input(
-    in_force: ValidatorSet, judgement: Judgement, released: Iterable[bytes], binding: bytes
+    in_force: ValidatorSet,
+    judged: ValidatorSet,
+    judgement: Judgement,
+    released: Iterable[bytes],
+    binding: bytes,
+    length_ms: int,
 ) -> EpochInput:
-    """What the exchange has to carry out in the first block of the set `in_force`."""
-    powers = in_force.powers()
+    """What the exchange has to carry out in the first block of the set `in_force`.
+
+    `judged` is the set of the epoch before.
+    """
+    powers, standings = in_force.powers(), judgement.standings
     holders = [b""] * len(powers)
     for member in in_force.members:
         holders[member.place] = member.operator
@@ -28,22 +34,11 @@ def epoch_input(
         holders=holders,
         powers=powers,
         binding=binding,
-    )
-
-
-def with_scores(
-    begun: EpochInput, judged: ValidatorSet, standings: Mapping[bytes, Standing], length_ms: int
-) -> ScoredEpochInput:
-    """Add what ballots and pay depend on; `judged` is the set of the epoch before."""
-    return ScoredEpochInput(
-        **structs.asdict(begun),
         voters=[
-            VoterInput(
-                one.operator, one.power, paid.weight // one.power, standings[one.operator].score
-            )
-            for one, paid in zip(judged.members, begun.weights, strict=True)
+            VoterInput(one.operator, one.power, weight // one.power, standings[one.operator].score)
+            for one, (_, weight) in zip(judged.members, judgement.weights, strict=True)
         ],
-        jailed=[name for name, one in standings.items() if one.jailed_until > begun.epoch + 1],
+        jailed=[name for name, one in standings.items() if one.jailed_until > in_force.epoch + 1],
         length_ms=length_ms,
     )
 

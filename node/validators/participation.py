@@ -3,7 +3,7 @@
     participation = Participation(genesis)
     epoch = participation.before(block, excused)          # verdicts, with an epoch's first block
     result = exchange.apply(BlockInput(..., epoch=epoch))
-    participation.after(exchange.roster(), version)       # then `next_set` is that of the next
+    participation.after(exchange.roster())                # then `next_set` is that of the next
     participation = Participation.restored(genesis, committee, participation.record())
 
 Here consensus, which knows who did their duty, meets the exchange, which holds the stakes. All of
@@ -39,13 +39,12 @@ from outcry.consensus.participation import (
 )
 from outcry.consensus.participation.remembered import conviction_records, convictions_of
 from outcry.exchange import EpochInput, Exchange, Registration
-from outcry.exchange.types.block import ScoredEpochInput
 from outcry.exchange.types.network import FIRST_EPOCH, NetworkGenesis
 from outcry.exchange.types.reports import NONE_OWED, OwedReports
 from outcry.features.leases.rules import Leases
 from outcry.node.validators.beacon import Seed, Seeds, mix
 from outcry.node.validators.challenges import Challenges, Shown
-from outcry.node.validators.epoch_inputs import candidates_of, epoch_input, with_scores
+from outcry.node.validators.epoch_inputs import candidates_of, epoch_input
 from outcry.node.validators.owed_reports import with_owed_reports
 from outcry.node.validators.remembered import (
     ElectionRecord,
@@ -170,7 +169,7 @@ class Participation:
         self.election: Election | None = None
         """The newest one: the set of the next epoch, and why others are not in it."""
         self.pace: Pace | None = None
-        """The limits that count in days; None while the network has none."""
+        """The limits that count in days; None before the first block, and without a day."""
         self._agreed_for = array("Q", [FIRST_EPOCH])  # epochs whose set was agreed on; ascending
 
     @classmethod
@@ -289,7 +288,7 @@ class Participation:
             self.challenges.epoch_ms = self.epoch_ms
             judgement = self._judge(measured, members, excused)
             self.reports.append(EpochReport(opening, members, measured, judgement, shown))
-            begun = self._begin_epoch(judgement)
+            begun = self._begin_epoch(members, judgement)
         if self.pace is not None:
             self.pace.see(block.time_ms, ((link.author, link.time_ms) for link in block.links))
         return begun
@@ -297,20 +296,16 @@ class Participation:
     def _judge(
         self, measured: Measurement, members: ValidatorSet, excused: Collection[bytes]
     ) -> Judgement:
-        """Judge the epoch that has just ended, by the rules that were in force in it."""
+        """Judge the epoch that has just ended."""
         if self.pace is None:
             return judge(self.rules, measured, members, self._standings, excused)
         return self.pace.close_epoch(self.rules, measured, members, self._standings, self.in_force)
 
-    def _begin_epoch(self, judgement: Judgement) -> EpochInput:
+    def _begin_epoch(self, judged: ValidatorSet, judgement: Judgement) -> EpochInput:
         """Adopt the standings of a judgement, and return what the exchange has to carry out."""
         self._standings = judgement.standings
-        in_force = self._witness.in_force
-        return epoch_input(in_force, judgement, self._released, self._binding(in_force))
-
-    def with_scores(self, begun: EpochInput) -> ScoredEpochInput:
-        """Add to the input of the epoch that has just begun what ballots and pay depend on."""
-        return with_scores(begun, self.reports[-1].members, self._standings, self.epoch_ms)
+        in_force, binding = self.in_force, self._binding(self.in_force)
+        return epoch_input(in_force, judged, judgement, self._released, binding, self.epoch_ms)
 
     def mix_beacon(
         self, openings: Mapping[bytes, Opened], leases: Leases | None, time_ms: int

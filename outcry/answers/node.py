@@ -151,9 +151,9 @@ class OwnView(msgspec.Struct, frozen=True):
     short          elections in a row with too small a stake: after two the validator leaves
     score          in parts of 10**9
     needed         whether the node has to go on running, for a set or to sign a rollup block
-    backs_voter    whether its ballot approves a voter; null before version 9
-    stands         whether its ballot approves itself for a seat; null before version 9
-    quality        of its last duties or checks, in parts of 10**9; null before version 9
+    backs_voter    whether its ballot approves a voter; null if it is not registered
+    stands         whether its ballot approves itself for a seat; null likewise
+    quality        of its last duties or checks, in parts of 10**9; null likewise
     """
 
     status: str
@@ -170,7 +170,7 @@ class OwnView(msgspec.Struct, frozen=True):
 
     @property
     def attests(self) -> bool:
-        """Whether it works without a seat, as validators can from version 9 on."""
+        """Whether it works without a seat."""
         return self.status == "candidate" and self.stands is not None
 
     @property
@@ -245,7 +245,7 @@ class Status(msgspec.Struct, frozen=True):
     paused                 the parts of the exchange that are paused after a block has failed
     resting                whether the network makes no blocks because nothing is due
     proven_trouble         what holds up its duties in proven markets; empty if nothing does
-    idle_stake_ppm         the share of the stake that backs no voter; null before version 9
+    idle_stake_ppm         the share of the stake that backs no voter; null without stakes
     unreachable            names of validators that it reaches neither directly nor through a relay
     p2p                    its own addresses; null if a node of release 0.3.0 or earlier answers
     pending_proposals      how many accepted proposals will change parameters; see /v1/proposals

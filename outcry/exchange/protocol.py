@@ -96,16 +96,14 @@ from outcry.features.rooms.rules import Rooms
 from outcry.features.staking.rules.admission import ValidatorAdmission
 from outcry.features.staking.rules.checks import Checks
 from outcry.features.staking.rules.commissions import Commissions
-from outcry.features.staking.rules.convictions import Convictions, ExemptObjections
+from outcry.features.staking.rules.convictions import Convictions
 from outcry.features.staking.rules.delegations import Delegations
 from outcry.features.staking.rules.elections import Elections
 from outcry.features.staking.rules.parameters import StakingParameters
 from outcry.features.staking.rules.pause_votes import PauseVotes
 from outcry.features.staking.rules.payouts import Payouts
-from outcry.features.staking.rules.slow_takeovers import SlowTakeovers
 from outcry.features.staking.rules.stakes import Staking
 from outcry.features.staking.rules.trees import ValidatorTrees
-from outcry.features.staking.rules.unbonding import LongUnbonding
 from outcry.features.tokens.rules.admission import Tokens
 from outcry.features.tokens.rules.perpetuals import PerpetualListings
 from outcry.primitives import codec
@@ -197,10 +195,7 @@ _PLACED: Final[tuple[type[Feature], ...]] = (
     LockLimits,
     FundLimits,
     FirmTickets,
-    ExemptObjections,
-    SlowTakeovers,
     ValidatorAdmission,
-    LongUnbonding,
     Checks,
     Elections,
     Delegations,

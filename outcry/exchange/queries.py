@@ -52,7 +52,6 @@ from outcry.features.perpetuals.rules.feature import Perpetuals
 from outcry.features.rooms.rules import Rooms
 from outcry.features.staking.rules.admission import ValidatorAdmission
 from outcry.features.staking.rules.elections import Elections
-from outcry.features.staking.rules.slow_takeovers import SlowTakeovers
 from outcry.features.staking.rules.stakes import Staking
 from outcry.features.staking.rules.trees import ValidatorTrees
 from outcry.primitives.merkle import MerkleTree
@@ -201,12 +200,6 @@ class Queries:
         return self.accounts.content(self.accounts.known(address))
 
     @property
-    def validator_day_ms(self) -> int:
-        """The day by which changes of the validator set are limited; 0 if they go by epochs."""
-        context = self.context
-        return 0 if context.get(SlowTakeovers) is None else context.genesis.validator_day_ms
-
-    @property
     def changed_epoch_ms(self) -> int:
         """The length that a proposal has given to later epochs; 0 if it is that of the genesis."""
         length = self.context.get(EpochLength)
@@ -226,8 +219,8 @@ class Queries:
 
     def roster(self) -> list[Registration]:
         """Who can be elected, or still is, by ascending operator; empty without staking."""
-        source = self.context.get(Elections) or self.context.registry
-        found = [] if source is None else source.roster()
+        elections = self.context.get(Elections)
+        found = [] if elections is None else elections.roster()
         return [replace(one, awaits_admission=self.awaits_admission(one.operator)) for one in found]
 
     def awaits_admission(self, operator: bytes) -> bool:

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from outcry.exchange.money.accounts import Account
     from outcry.exchange.orders.action_context import ActionContext
     from outcry.exchange.types.block import EpochInput
-    from outcry.exchange.types.registration import Registration, RegistrationView
+    from outcry.exchange.types.registration import RegistrationView
 
 
 class ValidatorRegistry(Feature, ABC):
@@ -21,10 +21,6 @@ class ValidatorRegistry(Feature, ABC):
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
         context.registry = self
-
-    @abstractmethod
-    def roster(self) -> list[Registration]:
-        """The candidates of an election, by ascending operator."""
 
     @abstractmethod
     def registration(self, operator: bytes) -> RegistrationView | None:

@@ -32,7 +32,7 @@ from tests.all_features.generators.moderation_actions import declines
 from tests.all_features.generators.outcome_actions import feed_reports, voters_clocks
 from tests.all_features.generators.proven_chain import StateChain
 from tests.all_features.generators.shop_actions import review_keys
-from tests.all_features.generators.stake_actions import with_scores
+from tests.all_features.generators.stake_actions import scores_and_length
 from tests.all_features.generators.token_actions import trials
 from tests.all_features.traffic import Traffic, Transaction
 from tests.all_features.values import Draw, within
@@ -144,8 +144,8 @@ class Blocks:
         powers = [draw.one(1, 1, 2, 5) * scale if holder else 0 for holder in holders]
         judged = verdicts, released, weights
         self._epochs += 1
-        epoch = EpochInput(self._epochs, *judged, holders, powers, bytes(32))
-        return with_scores(draw, epoch)
+        scored = scores_and_length(draw, verdicts)
+        return EpochInput(self._epochs, *judged, holders, powers, bytes(32), *scored)
 
     def _observations(self, places: list[int]) -> tuple[tuple[int, Observation], ...]:
         """What validators see of the inbox and of rollup blocks, and now and then an accusation."""

@@ -215,7 +215,7 @@ class LoanWorld(PerpetualWorld):
         """With the validators of these numbers."""
         holders = [one.address if one.number in members else b"" for one in self.validators]
         powers, number = [int(bool(one)) for one in holders], self.exchange.staking.epoch + 1
-        epoch = EpochInput(number, [], [], [], holders, powers, bytes(32))
+        epoch = EpochInput(number, [], [], [], holders, powers, bytes(32), [], [], 3_600_000)
         self.carry_out(BlockInput(self.exchange.height + 1, self.exchange.time_ms, (), (), epoch))
 
     def settle_watch(self):

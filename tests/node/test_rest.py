@@ -20,7 +20,6 @@ from outcry.node.rest import LAG_MS, MISSING_MS, Waker, block_time_now, is_rest
         (NEVER, 99_000, 1_000 + REST_MS_MAX),
         (4_000, 9_000, 4_000),
         (NOW, 9_000, 1_000),
-        (None, 9_000, 1_000),
     ],
 )
 def test_block_time_follows_the_clock_until_a_block_is_overdue(due_ms, now_ms, expected):
@@ -34,7 +33,6 @@ def test_block_time_follows_the_clock_until_a_block_is_overdue(due_ms, now_ms, e
         (9_000, 1_000 + LAG_MS, False),  # blocks come
         (9_000, 9_001 + LAG_MS, False),  # one is overdue
         (99_000, 30_000, False),  # no rest lasts so long
-        (None, 5_000, False),
     ],
 )
 def test_an_old_block_means_a_rest_only_while_no_other_is_due(due_ms, now_ms, expected):

@@ -35,7 +35,7 @@ from outcry.exchange.types.genesis import (
 from outcry.exchange.types.network import FIRST_EPOCH, ValidatorGenesis
 from outcry.exchange.types.registration import ValidatorKeys
 from outcry.features.staking.types.events import Rewarded
-from outcry.node.validators.epoch_inputs import candidates_of, epoch_input, with_scores
+from outcry.node.validators.epoch_inputs import candidates_of, epoch_input
 from outcry.primitives import codec
 from outcry.primitives.validator_set import Member, ValidatorSet
 
@@ -109,8 +109,8 @@ class Chain:
         self.in_force, self.pay = self._next_set, Counter()
         measured = Measurement(ended.epoch, {one: {"vote": votes[one]} for one in votes}, ())
         judged = pace.close_epoch(rules, measured, ended, self._standings, self.in_force)
-        begun = epoch_input(self.in_force, judged, self._released, _NO_HASH)
-        self.run_block(epoch=with_scores(begun, ended, judged.standings, self._epoch_ms))
+        begun = epoch_input(self.in_force, ended, judged, self._released, _NO_HASH, self._epoch_ms)
+        self.run_block(epoch=begun)
         candidates = candidates_of(self.exchange.roster(), self.in_force)
         election = pace.elect(rules, self.in_force, judged.standings, candidates, self._epoch_ms)
         self._next_set, self._standings = election.set, election.standings

@@ -4,10 +4,10 @@
     found.seconds, found.blocks, found.validators
 
 Counted is what every validator does with committed blocks: `Witness` over all of them (votes in
-certificates, late votes, report links, skipped leaders), `judge`, and `elect` among as many
-candidates as the registry holds. Not counted are reading the blocks and decoding them, which
-execution does anyway. The blocks are made up: of the right shape and number, without signatures
-that anybody could check, since the witness checks none.
+certificates, late votes, report links, skipped leaders), `judge`, and `elect` after a count that
+replaces all voters. Not counted are reading the blocks and decoding them, which execution does
+anyway. The blocks are made up: of the right shape and number, without signatures that anybody could
+check, since the witness checks none.
 """
 
 import time
@@ -16,9 +16,16 @@ from dataclasses import dataclass
 from outcry.consensus import Block, Committee, Member, QuorumCertificate, ValidatorSet
 from outcry.consensus.certificate import VoteSignature
 from outcry.consensus.late import LateVote
-from outcry.consensus.participation import POWER_TOTAL, Candidate, Rules, Witness, elect, judge
+from outcry.consensus.participation import (
+    POWER_TOTAL,
+    SCORE_ONE,
+    Candidate,
+    Rules,
+    Witness,
+    elect,
+    judge,
+)
 from outcry.consensus.report import ReportLink
-from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.validator_set import marked_seed
 
@@ -55,8 +62,8 @@ def measure_recomputation(blocks: int = EPOCH_BLOCKS) -> Recomputation:
     ]
     in_force = ValidatorSet(1, members, marked_seed())
     candidates = [
-        Candidate(_operator(number), _key(number), _STAKE + number, False, False, b"")
-        for number in range(REGISTRATIONS_ITEMS_MAX)
+        Candidate(_operator(number), _key(number), _STAKE, False, False, b"", _backing(number))
+        for number in range(2 * SEATS)
     ]
     made = _blocks(blocks)
     taken = min(_recompute(in_force, candidates, made) for _ in range(REPETITIONS))
@@ -86,6 +93,10 @@ def _recompute(in_force: ValidatorSet, candidates: list[Candidate], blocks: list
 
 def _operator(number: int) -> bytes:
     return number.to_bytes(20, "big")
+
+
+def _backing(number: int) -> int:
+    return 0 if number < SEATS else SCORE_ONE // SEATS
 
 
 def _key(number: int) -> bytes:

@@ -30,7 +30,7 @@ class Registrations:
                 if one.node.peer_id == self._own:
                     self._operator = one.operator
             self._agreement.registered(nodes)
-        is_elected = self._operator in (staking.registry.elected or ())
+        is_elected = self._operator in staking.registry.elected
         if is_elected != self._is_elected:
             self._is_elected = is_elected
             self._agreement.expect_seat(is_elected=is_elected)

@@ -13,7 +13,7 @@ from outcry.exchange.due import NEVER
 from outcry.exchange.governance.parameters import Parameter, around
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.staked_feature import StakedFeature
-from outcry.exchange.types.block import EpochInput, ScoredEpochInput
+from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.network import EPOCH_MS_MAX, EPOCH_MS_MIN
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
@@ -55,10 +55,9 @@ class EpochLength(StakedFeature):
             )
 
     def begin_epoch(self, epoch: EpochInput) -> None:
-        if isinstance(epoch, ScoredEpochInput):
-            self._first_ms = self._first_ms or epoch.length_ms
-            is_longer = self.changed_ms and epoch.length_ms > self._first_ms
-            self._rollup_ms = self.context.time_ms + self._first_ms if is_longer else None
+        self._first_ms = self._first_ms or epoch.length_ms
+        is_longer = self.changed_ms and epoch.length_ms > self._first_ms
+        self._rollup_ms = self.context.time_ms + self._first_ms if is_longer else None
 
     def begin_block(self) -> None:
         context = self.context

@@ -85,10 +85,19 @@ class VerdictInput(Record):
 
 
 class WeightInput(Record):
-    """An operator's part of the rewards, in proportion to the sum of all weights."""
+    """A voter's power in the last epoch, times the quality that is paid."""
 
     operator: Bytes20
     weight: Unsigned
+
+
+class VoterInput(Record):
+    """A voter of the last epoch: its power there, the quality that is paid, and its new score."""
+
+    operator: Bytes20
+    power: Unsigned
+    quality: Unsigned
+    score: Unsigned
 
 
 Holder = Annotated[bytes, msgspec.Meta(max_length=OPERATOR_BYTES_MAX)]
@@ -97,13 +106,16 @@ Holder = Annotated[bytes, msgspec.Meta(max_length=OPERATOR_BYTES_MAX)]
 class EpochInput(Record):
     """The input that starts an epoch, in the first block that is executed in it.
 
-    epoch     the one that begins
-    verdicts  on the epoch before, as are
-    released  who leaves jail, and
-    weights   who earned what part of the rewards
-    holders   operators by place in the set of this epoch; empty bytes where a place is vacant
-    powers    their powers by place, 0 where a place is vacant
-    binding   digest of whatever else was judged, so that the state root binds it
+    epoch      the one that begins
+    verdicts   on the epoch before
+    released   who leaves jail
+    weights    of the last epoch's voters; the state root binds them, but pay follows `voters`
+    holders    operators by place in the set of this epoch; empty bytes where a place is vacant
+    powers     their powers by place, 0 where a place is vacant
+    binding    digest of whatever else was judged, so that the state root binds it
+    voters     those of the epoch before
+    jailed     the operators whose time in jail lasts into the next epoch
+    length_ms  the length of the epoch that begins
     """
 
     epoch: Unsigned
@@ -113,6 +125,9 @@ class EpochInput(Record):
     holders: Annotated[list[Holder], msgspec.Meta(min_length=1, max_length=VALIDATORS_ITEMS_MAX)]
     powers: Annotated[list[Unsigned], msgspec.Meta(min_length=1, max_length=VALIDATORS_ITEMS_MAX)]
     binding: Bytes32
+    voters: list[VoterInput]
+    jailed: list[Bytes20]
+    length_ms: Unsigned
 
     def contradiction(self, epoch: int) -> str:
         """Why it cannot begin the next epoch after `epoch`; empty when it can."""
@@ -131,28 +146,6 @@ class EpochInput(Record):
         if any(item.weight < 0 for item in self.weights):
             return "no weight can be negative"
         return ""
-
-
-class VoterInput(Record):
-    """A voter of the last epoch: its power there, the quality that is paid, and its new score."""
-
-    operator: Bytes20
-    power: Unsigned
-    quality: Unsigned
-    score: Unsigned
-
-
-class ScoredEpochInput(EpochInput):
-    """The input that starts an epoch from version 9 on. Its `weights` are not used.
-
-    voters     those of the epoch before
-    jailed     the operators whose time in jail lasts into the next epoch
-    length_ms  the length of the epoch that begins
-    """
-
-    voters: list[VoterInput]
-    jailed: list[Bytes20]
-    length_ms: Unsigned
 
 
 class Reported(NamedTuple):

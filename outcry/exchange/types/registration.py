@@ -59,8 +59,7 @@ class Registration:
     """A registration as an election looks at it; `node` holds a canonical `NodeRecord`.
 
     `consensus` and `node` are in force with the next set. `unjail` asks to be released from jail.
-    From version 9 on it has a `score`, and its `backing` as a part of the weight of all ballots,
-    both in parts of 10**9.
+    Its `score`, and its `backing` as a part of the weight of all ballots, are in parts of 10**9.
     """
 
     operator: bytes
@@ -70,7 +69,7 @@ class Registration:
     unjail: bool
     node: bytes
     awaits_admission: bool = False
-    backing: int | None = None
+    backing: int = 0
     score: int | None = None
 
 

@@ -25,10 +25,8 @@ if TYPE_CHECKING:
         parameters,
         pause_votes,
         payouts,
-        slow_takeovers,
         stakes,
         trees,
-        unbonding,
     )
     from outcry.features.staking.service import (
         account_events,
@@ -48,10 +46,7 @@ FEATURE = Declaration(
             stakes.Staking,
             convictions.Convictions,
             pause_votes.PauseVotes,
-            convictions.ExemptObjections,
-            slow_takeovers.SlowTakeovers,
             admission.ValidatorAdmission,
-            unbonding.LongUnbonding,
             checks.Checks,
             elections.Elections,
             delegations.Delegations,

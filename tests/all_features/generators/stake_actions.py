@@ -1,9 +1,7 @@
 """Generators for ballots, checks and delegations, and the scores with which epochs begin."""
 
-from msgspec.structs import asdict
-
 from outcry.exchange.types.actions import Action
-from outcry.exchange.types.block import EpochInput, ScoredEpochInput, VoterInput
+from outcry.exchange.types.block import VerdictInput, VoterInput
 from outcry.exchange.types.genesis import PPM
 from outcry.features.staking.rules.checks import Checks
 from outcry.features.staking.rules.delegations import Delegations
@@ -17,17 +15,19 @@ from tests.all_features.values import Draw
 from tests.exchange.staking.staking_world import STAKE_MIN
 
 
-def with_scores(draw: Draw, epoch: EpochInput) -> ScoredEpochInput:
-    """Add the last epoch's voters with any qualities and scores, and a length."""
+def scores_and_length(
+    draw: Draw, verdicts: list[VerdictInput]
+) -> tuple[list[VoterInput], list[bytes], int]:
+    """The last epoch's voters with any qualities and scores, the jailed, and the next length."""
     inbox, shares = draw.exchange.inbox, (SHARE_FLOOR, SCORE_START, SCORE_ONE, SCORE_ONE)
     voters = [
         VoterInput(holder, power, draw.one(0, *shares), draw.one(*shares))
         for holder, power in zip(inbox.holders, inbox.powers, strict=True)
         if holder
     ]
-    jailed = [one.operator for one in epoch.verdicts if one.jailed]
+    jailed = [one.operator for one in verdicts if one.jailed]
     length_ms = draw.one(1_000, 20_000, 20_000, 3_600_000)
-    return ScoredEpochInput(**asdict(epoch), voters=voters, jailed=jailed, length_ms=length_ms)
+    return voters, jailed, length_ms
 
 
 def _operator(draw: Draw) -> bytes:

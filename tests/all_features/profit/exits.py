@@ -90,7 +90,9 @@ class ExitTrial:
         seen = Observation(7, bytes(32), *chain, None)
         reports = tuple((place, seen) for place, power in enumerate(inbox.powers) if power)
         members = list(inbox.holders), list(inbox.powers)
-        epoch = EpochInput(exchange.staking.epoch + 1, [], [], [], *members, bytes(32))
+        epoch = EpochInput(
+            exchange.staking.epoch + 1, [], [], [], *members, bytes(32), [], [], 3_600_000
+        )
         limits = exchange.context.get(OutflowLimits)
         is_held = limits is not None and limits.wait_ms(self._account, self._token, 0) > 0
         moment = exchange.height + 1, exchange.time_ms + (DAY_MS if is_held else 0)

@@ -80,7 +80,9 @@ def test_after_its_pause_a_market_reopens_as_after_a_halt_and_liquidates(monkeyp
         network.tick()
     exchange = network.exchange
     exchange.pauses.end_with_epoch(exchange.height)
-    epoch = EpochInput(2, [], [], [], list(exchange.inbox.holders), [1] * 4, bytes(32))
+    epoch = EpochInput(
+        2, [], [], [], list(exchange.inbox.holders), [1] * 4, bytes(32), [], [], 3_600_000
+    )
     network.carry_out(BlockInput(exchange.height + 1, exchange.time_ms, (), epoch=epoch))
     results = network.set_price(MARK * 90 // 100)
     assert len(results) > 1

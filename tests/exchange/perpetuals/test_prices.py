@@ -219,10 +219,23 @@ def test_who_sees_a_loss_coming_in_a_halt_cannot_trade_the_margin_away_in_anothe
 
 def test_a_place_that_changes_hands_loses_its_reports(world):
     oracle, holders = world.exchange.context.the(Oracle), [bytes([n]) * 20 for n in range(5)]
-    oracle.begin_epoch(EpochInput(2, [], [], [], holders[:4], [1] * 4, bytes(32)))
+    oracle.begin_epoch(
+        EpochInput(2, [], [], [], holders[:4], [1] * 4, bytes(32), [], [], 3_600_000)
+    )
     world.tick()
     oracle.begin_epoch(
-        EpochInput(3, [], [], [], [holders[0], holders[4], holders[2]], [1] * 3, bytes(32))
+        EpochInput(
+            3,
+            [],
+            [],
+            [],
+            [holders[0], holders[4], holders[2]],
+            [1] * 3,
+            bytes(32),
+            [],
+            [],
+            3_600_000,
+        )
     )
     assert [report.place for report in world.perpetuals.price_reports(BTC)] == [0, 2]
 

@@ -6,7 +6,7 @@ from itertools import count
 from outcry.exchange import BlockInput, BlockResult, Exchange, VerdictInput, claimed
 from outcry.exchange.envelope import Authorization, Envelope
 from outcry.exchange.money.system_accounts import pool_address, reserve_address
-from outcry.exchange.types.block import ScoredEpochInput, VoterInput
+from outcry.exchange.types.block import EpochInput, VoterInput
 from outcry.exchange.types.genesis import OperatorGenesis
 from outcry.exchange.types.scopes import NOBODY, SCOPE_ALL
 from outcry.features.staking.rules.checks import Checks
@@ -92,7 +92,7 @@ class ElectedWorld:
             for one in self.exchange.inbox.holders
         ]
         seats = list(self.voters), [1] * len(self.voters), bytes(32)
-        epoch = ScoredEpochInput(
+        epoch = EpochInput(
             next(self._epochs), verdicts, [], [], *seats, scored, list(jailed), EPOCH_MS
         )
         return self.run(*transactions, ms=ms, epoch=epoch)

@@ -9,7 +9,7 @@ from outcry import exchange
 from outcry.exchange.envelope import Scope
 from outcry.exchange.money.system_accounts import reserve_address
 from outcry.exchange.types.actions import Action
-from outcry.exchange.types.block import ScoredEpochInput, VoterInput
+from outcry.exchange.types.block import EpochInput, VoterInput
 from outcry.exchange.types.genesis import FeeRules, OperatorGenesis, StakingGenesis
 from outcry.exchange.types.network import NodeRecord, ValidatorGenesis
 from outcry.exchange.types.registration import RegistrationView, ValidatorKeys, prove_keys
@@ -182,7 +182,7 @@ class StakingWorld(World):
             self.exchange.time_ms + after_ms,
             transactions,
             (),
-            ScoredEpochInput(
+            EpochInput(
                 self.epoch,
                 [
                     exchange.VerdictInput(item, (slashes or {}).get(item, 0), item in jailed)

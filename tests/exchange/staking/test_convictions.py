@@ -5,9 +5,8 @@ from msgspec import structs
 
 from outcry.exchange import Accusation, BlockInput, Observation, SignedRollup
 from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
-from outcry.exchange.snapshots import take
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys
-from outcry.primitives import bls, codec, sections
+from outcry.primitives import bls
 from outcry.primitives.evm.anchors import OBJECTION, rollup_digest
 from tests.exchange.staking.staking_world import (
     FUNDS,
@@ -101,11 +100,6 @@ def test_numbers_that_lost_blocks_may_have_used_convict_nobody_after_a_joint_res
         assert names(report(world, accuse(2, number=number))) == []
     assert "Slashed" in names(report(world, accuse(2, number=kept)))
     assert "Slashed" in names(report(world, accuse(3, number=last + 1)))
-
-
-def test_without_a_joint_restart_a_snapshot_has_the_bytes_of_earlier_releases(world):
-    world.begin()
-    assert sections.read(take(world.exchange))["convictions"].data == codec.encode([[]])
 
 
 def test_an_unknown_key_costs_nobody_anything(world):

@@ -10,7 +10,7 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.actions import Place, Withdraw
 from outcry.exchange.types.faults import InvalidGenesis, StateCorrupt
 from outcry.exchange.types.genesis import OperatorGenesis
-from outcry.features.staking.rules import elections
+from outcry.features.staking.rules import registry
 from outcry.features.staking.rules.checks import Checks
 from outcry.features.staking.rules.registry import Registrant
 from outcry.features.staking.rules.stakes import BACKING_EPOCHS_MAX
@@ -41,7 +41,7 @@ def world() -> StakingWorld:
 @pytest.fixture
 def small(monkeypatch) -> StakingWorld:
     """A world with room for `CAPACITY` validators, whose founders win all seats."""
-    monkeypatch.setattr(elections, "VALIDATORS_REGISTERED_MAX", CAPACITY)
+    monkeypatch.setattr(registry, "VALIDATORS_REGISTERED_MAX", CAPACITY)
     return StakingWorld(seats=4)
 
 

@@ -9,7 +9,7 @@ import pytest
 from outcry.exchange import Admitted, BlockInput, Observation, VerdictInput, WeightInput
 from outcry.exchange.money.system_accounts import pool_address, reserve_address
 from outcry.exchange.types.actions import Withdraw
-from outcry.exchange.types.block import ScoredEpochInput, VoterInput
+from outcry.exchange.types.block import EpochInput, VoterInput
 from outcry.exchange.types.events import Filled, RollupCut
 from outcry.exchange.types.faults import EntryMismatch, EpochInvalid
 from outcry.features.staking.types import events
@@ -280,7 +280,7 @@ def test_reports_of_a_place_that_changed_hands_are_forgotten_and_others_stay(wor
 # ---- what cannot begin an epoch ---------------------------------------------------------------
 
 
-def given(world: StakingWorld, **changes) -> ScoredEpochInput:
+def given(world: StakingWorld, **changes) -> EpochInput:
     holders = [item.address for item in world.operators]
     fields = {
         "epoch": 2,
@@ -294,7 +294,7 @@ def given(world: StakingWorld, **changes) -> ScoredEpochInput:
         "jailed": [],
         "length_ms": EPOCH_MS,
     }
-    return ScoredEpochInput(**(fields | changes))
+    return EpochInput(**(fields | changes))
 
 
 @pytest.mark.parametrize(
@@ -323,7 +323,7 @@ def test_the_beginning_of_an_epoch_that_contradicts_itself_is_e239(world, change
 
 def test_without_staking_no_epoch_can_begin():
     world = World()
-    epoch = ScoredEpochInput(2, [], [], [], [b"o" * 20], [1], b"b" * 32, [], [], EPOCH_MS)
+    epoch = EpochInput(2, [], [], [], [b"o" * 20], [1], b"b" * 32, [], [], EPOCH_MS)
     with pytest.raises(EpochInvalid):
         world.exchange.apply(BlockInput(world.exchange.height + 1, 10**6, (), (), epoch))
 

@@ -56,7 +56,7 @@ from outcry.features.proven.service.routes import SHOWN_FILLS_MAX
 from outcry.features.proven.service.views import SHOWN_BLOCKS_MAX
 from outcry.features.proven.types import terms as proven
 from outcry.features.rooms.types import MODERATORS_ITEMS_MAX
-from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
+from outcry.features.staking.service.directory import OTHERS_ITEMS_MAX
 from outcry.features.staking.service.scores import MISSES_ITEMS_MAX
 from outcry.features.staking.types.delegation import DELEGATIONS_ITEMS_MAX, UNBONDINGS_ITEMS_MAX
 from outcry.features.tokens.rules.admission import PROPOSALS_ITEMS_MAX
@@ -158,7 +158,7 @@ BOUNDS = [
     (PROPOSALS_ITEMS_MAX, "TokenProposals.proposals"),
     (VALIDATORS_ITEMS_MAX, "TokenProposalView.reports"),
     (COPIES_MAX, "LeaseView.attesters"),
-    (REGISTRATIONS_ITEMS_MAX, "ListingView.others ResolutionsView.motions"),
+    (OTHERS_ITEMS_MAX, "ListingView.others ResolutionsView.motions"),
     (PLACES_PER_ACCOUNT_MAX, "WaitingOrders.orders ParentOrders.orders MarginView.backstops"),
     (SUBACCOUNTS_PER_OWNER_MAX + 1, "OwnAccounts.accounts OwnMargins.margins Activity.accounts"),
     (
@@ -198,7 +198,7 @@ BOUNDS = [
     ),  # markets, actions and features
     (ROOMS_ITEMS_MAX, "Rooms.rooms"),
     (LISTING_REPORTS_MAX, "ReportedListingView.reports"),
-    (REGISTRATIONS_ITEMS_MAX, "ReportedListingView.dismissed_by"),
+    (OTHERS_ITEMS_MAX, "ReportedListingView.dismissed_by"),
     (VALIDATORS_ITEMS_MAX, "ProposedTermsList.proposals ProposedTerms.operators"),
     (MODERATORS_ITEMS_MAX, "RoomView.moderators"),
     (HEADS_ITEMS_MAX, "Messages.heads"),

@@ -32,7 +32,7 @@ from outcry.features.perpetuals.rules.terms import terms_of
 from outcry.features.perpetuals.service.settings import CONTRACTS_ITEMS_MAX
 from outcry.features.rooms import rules as rooms
 from outcry.features.rooms.types import SetRoom
-from outcry.features.staking.rules.elections import VALIDATORS_REGISTERED_MAX
+from outcry.features.staking.rules.registry import VALIDATORS_REGISTERED_MAX
 from outcry.features.tokens.rules.perpetuals import LISTED_ITEMS_MAX
 from outcry.node.api.routes.envelopes import ONE_ENVELOPE_BYTES_MAX
 from outcry.node.chat import speakers

@@ -1,16 +1,12 @@
 """A quorum can object to a forged rollup block, and never to one that it has signed."""
 
-from types import SimpleNamespace
-
 import pytest
 from msgspec import structs
 
-from outcry.features.staking.service.service import StakingService
 from outcry.node.settlement.objections import SUSPICION
 from outcry.node.sync.wire import RollupSignature
 from outcry.primitives import bls, codec
 from outcry.primitives.evm.anchors import OBJECTION, rollup_digest
-from tests.exchange.staking.staking_world import StakingWorld
 from tests.node.settlement.test_rollups import open_house as open_house
 from tests.node.signing_house import GENESIS, KEYS, rollup
 
@@ -130,17 +126,8 @@ async def test_a_restored_validator_does_not_suspect_what_peers_know_it_signed(o
     assert again.sent == []
 
 
-@pytest.mark.parametrize(
-    ("name", "value"), [("may_sign", False), ("is_silent", True), ("is_objection_exempt", False)]
-)
+@pytest.mark.parametrize(("name", "value"), [("may_sign", False), ("is_silent", True)])
 async def test_a_validator_signs_nothing_while_that_is_unsafe(houses, name, value):
     setattr(houses[0].rollups, name, lambda: value)
     assert all((await object_to_first(houses))[1:])
     assert houses[0].sent == []
-
-
-async def test_a_node_knows_that_objections_are_exempt(open_house):
-    world, rollups = StakingWorld(), open_house().rollups
-    await StakingService(SimpleNamespace(exchange=world.exchange, rollups=rollups)).prepare()
-    world.begin()
-    assert rollups.is_objection_exempt()

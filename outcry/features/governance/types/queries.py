@@ -29,7 +29,7 @@ class ParameterView(msgspec.Struct, frozen=True):
 
 
 class ParameterList(msgspec.Struct, frozen=True):
-    """All parameters that proposals can change; none before version 9 of the protocol."""
+    """All parameters that proposals can change; none in a network without stakes."""
 
     parameters: list[ParameterView]
 

@@ -16,7 +16,7 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.staked_feature import StakedFeature
-from outcry.exchange.types.block import EpochInput, ScoredEpochInput
+from outcry.exchange.types.block import EpochInput
 from outcry.features.staking.rules.stakes import Staking
 from outcry.features.staking.types.checks import AnswerCheck, AnswerRefused, CheckPassed
 from outcry.primitives import codec
@@ -114,9 +114,8 @@ class Checks(StakedFeature):
             quality = SCORE_ONE * passed // closed
             score = risen(self.merit(operator).score, max(quality, SHARE_FLOOR))
             self.merits[operator] = Merit(score, quality)
-        if isinstance(epoch, ScoredEpochInput):
-            self.epoch_ms = epoch.length_ms
-            self.merits |= {one.operator: Merit(one.score, one.quality) for one in epoch.voters}
+        self.epoch_ms = epoch.length_ms
+        self.merits |= {one.operator: Merit(one.score, one.quality) for one in epoch.voters}
         self._staking.registry.forget_others(self.merits)
         self._staking.registry.forget_others(self._openings)
         self._rounds, self._results, self.open, self.answers = [], {}, {}, {}

@@ -20,10 +20,9 @@ from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX, Rollups
 from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.block import EpochInput, Observation
 from outcry.features.staking.rules.stakes import Staking
-from outcry.primitives import later_fields
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.evm.anchors import OBJECTION
-from outcry.primitives.sections import Form, Section
+from outcry.primitives.sections import Form
 
 
 class ConvictionsRecord(Record):
@@ -35,22 +34,9 @@ class ConvictionsRecord(Record):
     missed epochs itself.
     """
 
-    later = 2
-
     wrong: list[tuple[Unsigned, Unsigned]]
     reused: list[tuple[Unsigned, Unsigned]] = field(default_factory=list)
     behind: int = 0
-
-
-class _ConvictionsForm(Form[ConvictionsRecord]):
-    """Writes the bytes of earlier releases as long as there was no joint restart."""
-
-    def pack(self, record: ConvictionsRecord) -> Section:
-        return Section(self.name, self.version, later_fields.encode(record))
-
-
-class ExemptObjections(StakedFeature):
-    """The rule that an objection is no second rollup block: the vault pays nothing by it."""
 
 
 class Convictions(StakedFeature):
@@ -58,7 +44,7 @@ class Convictions(StakedFeature):
 
     needs = ("epochs",)
     sees_every_epoch = True  # a gap would look like a joint restart
-    form = _ConvictionsForm("convictions", 1, ConvictionsRecord)
+    form = Form("convictions", 1, ConvictionsRecord)
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
@@ -78,7 +64,7 @@ class Convictions(StakedFeature):
             rollups = self.context.the(Rollups)
             first = rollups.number + 1
             last = first + UNSETTLED_ITEMS_MAX + skipped
-            if (length := self.context.get(EpochLength)) is not None and length.changed_ms:
+            if self.context.the(EpochLength).changed_ms:
                 last += (EPOCH_FACTOR - 1) * (skipped + 1)
             self._reused.append((first, last))
 
@@ -91,7 +77,8 @@ class Convictions(StakedFeature):
 
         From: a committed report link of validator number `validator`.
         Checks: somebody is registered who has, or had, this key and something to lose; the number
-            is not reused; neither content is exempt; the proof.
+            is not reused; neither content is an objection, by which the vault pays nothing;
+            the proof.
         Effects: `Slashed` and `LeaveAnnounced`; or the validator is not heard until the next epoch.
         """
         accusation, staking = observation.accusation, self.context.the(Staking)
@@ -100,8 +87,7 @@ class Convictions(StakedFeature):
         accused = staking.accountable(accusation.anchor)
         if not accused or self.is_reused(accusation.number):
             return
-        contents = accusation.first.content, accusation.second.content
-        if OBJECTION in contents and self.context.get(ExemptObjections) is not None:
+        if OBJECTION in (accusation.first.content, accusation.second.content):
             return
         if accusation.is_true(self.context.genesis.chain_id, self.context.vault):
             for operator in accused:

@@ -12,7 +12,7 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER, NOW
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staked_feature import StakedFeature
-from outcry.exchange.types.block import EpochInput, ScoredEpochInput
+from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.registration import Registration
 from outcry.features.staking.rules.admission import ValidatorAdmission
 from outcry.features.staking.rules.checks import Checks
@@ -25,7 +25,6 @@ from outcry.primitives.election.phragmen import Ballot
 from outcry.primitives.election.scores import SCORE_ONE, weight_of
 from outcry.primitives.sections import Form
 
-VALIDATORS_REGISTERED_MAX: Final = 4_096  # one more displaces the smallest, or is refused with E225
 COUNT_UNITS_MAX: Final = 50_000  # in one block; the rest of a count waits for the next one
 POLL_WORK: Final = 12  # for collecting one ballot, in the block in which its count begins
 
@@ -56,7 +55,6 @@ class Elections(StakedFeature):
         self._staking, self._checks = context.the(Staking), context.the(Checks)
         self._admission = context.the(ValidatorAdmission)
         self._registry = self._staking.registry
-        self._registry.capacity = VALIDATORS_REGISTERED_MAX
         self._founders = tuple(item.operator for item in self._registry.all() if item.is_genesis)
         self._begun: EpochInput | None = None  # only within the first block of an epoch
         self._replaced: dict[bytes, tuple[bytes, ...]] = {}  # the ballots before that block
@@ -102,8 +100,7 @@ class Elections(StakedFeature):
         begun, self._begun = self._begun, None
         work = COUNT_UNITS_MAX
         if begun is not None and self._count is None:
-            jailed = set(begun.jailed if isinstance(begun, ScoredEpochInput) else ())
-            self._count = Count(self.poll(list(filter(None, begun.holders)), jailed))
+            self._count = Count(self.poll(list(filter(None, begun.holders)), set(begun.jailed)))
             work -= POLL_WORK * len(self._count.poll.ballots)
         if self._count is not None and (result := self._count.advance(work)) is not None:
             self._count, self._newest = None, result

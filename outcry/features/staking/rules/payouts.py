@@ -13,7 +13,7 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER, NOW
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.staked_feature import StakedFeature
-from outcry.exchange.types.block import EpochInput, ScoredEpochInput
+from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.genesis import PPM
 from outcry.features.staking.rules.checks import Checks
 from outcry.features.staking.rules.commissions import Commissions
@@ -80,24 +80,22 @@ class Payouts(StakedFeature):
         self.period = Period()
         self._due = deque[Payout]()
         self._paid_parts = 0
-        self._stakes = {  # only voters had duties before this feature
-            item.operator: staking.stake_of(item)
-            for item in staking.registry.all()
-            if item.last_epoch == staking.epoch
-        }
+        self._stakes = self._own_stakes()
 
     def begin_epoch(self, epoch: EpochInput) -> None:
         """Fix the pay for the last epoch. While payouts are still due, it is added to the next.
 
         Effects: `FeesForfeited`, `EpochClosed`.
         """
-        staking = self._staking
-        if isinstance(epoch, ScoredEpochInput):
-            emitted, fees = (0, [0] * len(self.context.supply)) if self._due else self._close(epoch)
-            self.context.engine.emit(EpochClosed(epoch.epoch, emitted, fees))
-        self._stakes = {item.operator: staking.stake_of(item) for item in staking.registry.all()}
+        emitted, fees = (0, [0] * len(self.context.supply)) if self._due else self._close(epoch)
+        self.context.engine.emit(EpochClosed(epoch.epoch, emitted, fees))
+        self._stakes = self._own_stakes()
 
-    def _close(self, epoch: ScoredEpochInput) -> tuple[int, list[int]]:
+    def _own_stakes(self) -> dict[bytes, int]:
+        staking = self._staking
+        return {item.operator: staking.stake_of(item) for item in staking.registry.all()}
+
+    def _close(self, epoch: EpochInput) -> tuple[int, list[int]]:
         """Queue the payouts. Return the emission and the fees by token that they will pay."""
         context, rewards = self.context, self._rewards
         length_ms = context.time_ms - (rewards.since_ms or context.time_ms)
@@ -113,7 +111,7 @@ class Payouts(StakedFeature):
                 context.engine.emit(FeesForfeited(income.token, unearned))
         return emission.units * earned // PARTS, [one.units * earned // PARTS for one in fees]
 
-    def _payouts(self, epoch: ScoredEpochInput) -> tuple[int, list[Payout]]:
+    def _payouts(self, epoch: EpochInput) -> tuple[int, list[Payout]]:
         """All stake that was bonded for the whole epoch, and the payouts, each rounded down."""
         stake, earners = self._earners(epoch)
         commissions, total = self.context.the(Commissions), max(1, stake) * SCORE_ONE * PPM
@@ -131,7 +129,7 @@ class Payouts(StakedFeature):
         payouts += [Payout(operator, 0, parts, 0) for operator, parts in extra.items() if parts]
         return stake, payouts
 
-    def _earners(self, epoch: ScoredEpochInput) -> tuple[int, list[tuple[bytes, int, int, int]]]:
+    def _earners(self, epoch: EpochInput) -> tuple[int, list[tuple[bytes, int, int, int]]]:
         """All stake, and each earner's operator, pool, own and delegated stake times quality."""
         elections, checks = self.context.the(Elections), self.context.the(Checks)
         voters = {one.operator for one in epoch.voters}.union(dict(elections.adopted.backing))

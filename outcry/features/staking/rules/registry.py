@@ -1,6 +1,6 @@
 """The registry of validators, with their names and keys.
 
-    registry = Registry(network)
+    registry = Registry()
     registry.check_unused(operator, keys.consensus, keys.node_record())
     registry.add(Registrant(account, keys.consensus, keys.node_record()))
 
@@ -8,11 +8,11 @@ Room. Up to the registry's `capacity`, validators may register. Beyond it, one m
 place of the registration with the smallest stake, the youngest of several, if it brings more: so
 no number of small stakes keeps a large one out. Those of the genesis and those in the set are
 never displaced: nobody is voted out by the account with the most money for a moment.
-From version 9 on, the winners of an election are spared as well.
+The winners of an election are spared as well.
 
 A validator that is about to leave counts no more, once an election has seen it. Before that its
 place is taken until the next epoch begins, so one stake cannot displace one registration after the
-other. Before version 9, registrations that were in no set end with that epoch too.
+other.
 
 Names, peer ids and consensus keys are unique. Those that were replaced stay reserved for many
 epochs: a set that is not replaced, for want of a certificate, still holds them.
@@ -28,15 +28,13 @@ from outcry.features.staking.types.ballots import UnknownCandidate
 from outcry.features.staking.types.errors import KeyTaken, NotRegistered, RegistryFull
 from outcry.primitives import codec
 from outcry.primitives.codec import Bytes20, Record, Unsigned
-from outcry.primitives.hashing import digest
 
 if TYPE_CHECKING:
     from outcry.exchange.money.accounts import Accounts
 
-REGISTRATIONS_ITEMS_MAX = 256  # before version 9; one more displaces the smallest, or gets E225
+VALIDATORS_REGISTERED_MAX = 4_096  # one more displaces the smallest, or is refused with E225
 KEYS_RESERVED_EPOCHS = 32  # how long nobody else may have a key that was replaced
 
-_DIGEST = "outcry/registry/1"
 _ANCHOR = "anchor"  # one that was replaced, and its holder, who answers for what it signed
 _UNIQUE = ("name", "peer_id")  # others' keys are of no use to anybody, and must not block them
 
@@ -91,9 +89,8 @@ class Registrant:
     last_epoch     the last epoch in whose set it was
     is_listed      whether an election may have seen it
     rotated_epoch  in which its keys were replaced last
-
-    Features of version 9 store the units that are `delegated` to it, and the block time
-    `release_ms` until which it unbonds.
+    delegated      the units that others have staked with it
+    release_ms     the block time before which its unbonding units are not free
     """
 
     __slots__ = (
@@ -140,46 +137,21 @@ class Registrant:
         details = bool(self.leaving), self.unjail, codec.encode(self.node)
         return Registration(self.operator, self.consensus, stake, *details)
 
-    def encode(self) -> bytes:
-        """Canonical bytes of everything that later blocks may depend on."""
-        return codec.encode(
-            (
-                self.operator,
-                self.number,
-                self.consensus,
-                self.node,
-                self.account.bonded,
-                self.account.unbonding,
-                self.unbacked,
-                self.is_genesis,
-                self.is_listed,
-                self.leaving,
-                self.release_epoch,
-                self.successors,
-                self.last_epoch,
-                self.rotated_epoch,
-                self.jailed,
-                self.unjail,
-            )
-        )
-
 
 class Registry:
     """All registrations, by operator and in the order in which they were made.
 
-    From version 9 on, `elected` are the only operators that can enter the next set.
+    The `elected` are the only operators that can enter the next set.
     """
 
-    def __init__(self, network: bytes) -> None:
-        self._network = network
+    def __init__(self) -> None:
         self._by_operator: dict[bytes, Registrant] = {}
         self._taken: dict[KeyUse, bytes] = {}
         self._reserved: dict[KeyUse, tuple[bytes, int]] = {}  # operator, first epoch without
-        self._reserved_wire = b""  # canonical, empty when they have changed: there may be thousands
         self._reserving: set[bytes] = set()  # the operators that may have such keys
         self._count = 0
-        self.capacity = REGISTRATIONS_ITEMS_MAX
-        self.elected: Collection[bytes] | None = None
+        self.capacity = VALIDATORS_REGISTERED_MAX
+        self.elected: Collection[bytes] = ()
 
     def __len__(self) -> int:
         return len(self._by_operator)
@@ -267,7 +239,7 @@ class Registry:
             return None
         # Never empty: genesis and set together have far fewer places.
         outside = [i for i in counted if not i.is_genesis and i.last_epoch != epoch]
-        losers = [i for i in outside if i.operator not in (self.elected or ())] or outside
+        losers = [i for i in outside if i.operator not in self.elected] or outside
         return min(losers, key=lambda item: (item.account.bonded + item.delegated, -item.number))
 
     def _counted(self) -> list[Registrant]:
@@ -285,8 +257,8 @@ class Registry:
         self, registrant: Registrant, consensus: bytes, node: NodeRecord, epoch: int
     ) -> None:
         """Replace checked keys; old ones that a set may hold stay reserved for a while."""
-        new, elected = _uses(consensus, node), self.elected
-        reserves = elected is None or registrant.operator in elected or registrant.last_epoch
+        new = _uses(consensus, node)
+        reserves = registrant.operator in self.elected or registrant.last_epoch
         for use in _uses(registrant.consensus, registrant.node):
             if use not in new:
                 del self._taken[use]
@@ -301,7 +273,6 @@ class Registry:
             self._taken[use] = registrant.operator
         registrant.consensus, registrant.node = consensus, node
         registrant.rotated_epoch = epoch
-        self._reserved_wire = b""
 
     def remove(self, registrant: Registrant) -> None:
         """End a registration; its name and keys are free again."""
@@ -311,23 +282,11 @@ class Registry:
             del self._taken[use]
         if operator in self._reserving:
             self._reserving.remove(operator)
-            self._keep_reserved({u: at for u, at in self._reserved.items() if at[0] != operator})
+            self._reserved = {u: held for u, held in self._reserved.items() if held[0] != operator}
 
     def forget_keys(self, epoch: int) -> None:
         """Free the replaced keys that nobody needs from `epoch` on."""
-        self._keep_reserved({u: held for u, held in self._reserved.items() if held[1] > epoch})
-
-    def _keep_reserved(self, kept: dict[KeyUse, tuple[bytes, int]]) -> None:
-        if len(kept) < len(self._reserved):
-            self._reserved, self._reserved_wire = kept, b""
-
-    def roster(self, *, unbacked: bool) -> list[Registration]:
-        """All of them in ascending order of operator; those whose stake is unbonding are leaving,
-        with a stake of 0. `unbacked`: a genesis stake counts before deposits have brought it."""
-        return [
-            item.registration(item.account.bonded + (item.unbacked if unbacked else 0))
-            for _, item in sorted(self._by_operator.items())
-        ]
+        self._reserved = {u: held for u, held in self._reserved.items() if held[1] > epoch}
 
     def record(self) -> RegistryRecord:
         """The whole registry; what is staked is in the accounts."""
@@ -365,20 +324,6 @@ class Registry:
             for kept in record.reserved
         }
         self._reserving = {kept.operator for kept in record.reserved}
-        self._reserved_wire = b""
-
-    def digest(self) -> bytes:
-        """32 bytes that name the registry's whole state."""
-        if not self._reserved_wire:
-            reserved = [(*use, *held) for use, held in self._reserved.items()]
-            self._reserved_wire = codec.encode(sorted(reserved, key=codec.encode))
-        return digest(
-            _DIGEST,
-            self._network,
-            codec.encode(self._count),
-            self._reserved_wire,
-            *(item.encode() for item in self._by_operator.values()),
-        )
 
 
 def view(item: Registrant) -> RegistrationView:

@@ -1,24 +1,16 @@
 """Validator rewards: a share of the fees, and what an epoch emits.
 
-    emitted, fees = rewards.pay(weights, time_ms)     # when an epoch begins
-
 Two accounts belong to nobody, at addresses whose keys cannot exist. Into the *pool* flows the
 validators' share of the fees, see `exchange.money.fees`. The *reserve* holds what can be emitted;
 anybody fills it by a deposit, and slashed stakes go there. So every unit that is paid was
 deposited.
 
-Both are paid out in proportion to weights, each part rounded down; what is left of the pool or
-the reserve stays there.
+`Payouts` divides both among the validators.
 """
 
-from collections.abc import Sequence
-
 from outcry.exchange.context import ExchangeContext
-from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.system_accounts import pool_address, reserve_address
-from outcry.exchange.types.block import WeightInput
 from outcry.exchange.types.genesis import PPM, StakingGenesis
-from outcry.features.staking.types.events import Rewarded
 
 YEAR_MS = 365 * 24 * 3_600_000
 EMISSION, FEES = "emission", "fees"
@@ -39,16 +31,6 @@ class Rewards:
         context.touched.update((self.reserve, self.pool))
         self.since_ms: int | None = None
 
-    def pay(self, weights: Sequence[WeightInput], time_ms: int) -> tuple[int, list[int]]:
-        """Pay an epoch: (stake tokens emitted, fees paid by token)."""
-        units = self.emit(time_ms)
-        emitted = self._split(self.reserve, self._genesis.token, units, weights, EMISSION)
-        fees = [
-            self._split(self.pool, number, wallet.free, weights, FEES)
-            for number, wallet in enumerate(self.pool.wallets)
-        ]
-        return emitted, fees
-
     def emit(self, time_ms: int) -> int:
         """Return the units that the reserve owes up to `time_ms`, and begin the next period.
 
@@ -62,28 +44,3 @@ class Rewards:
         elapsed = 0 if self.since_ms is None else time_ms - self.since_ms
         self.since_ms = time_ms
         return min(reserve, supply * self._genesis.inflation_ppm * elapsed // (YEAR_MS * PPM))
-
-    def _split(
-        self,
-        payer: Account,
-        token: int,
-        units: int,
-        weights: Sequence[WeightInput],
-        source: str,
-    ) -> int:
-        """Pay `units` by weights, each part rounded down: what was paid.
-
-        The part of an operator without an account is not paid.
-        """
-        total, paid = sum(item.weight for item in weights), 0
-        if not units or not total:
-            return 0
-        self._context.touched.add(payer)
-        for item in weights:
-            part = units * item.weight // total
-            account = self._context.accounts.get(item.operator)
-            if part and account is not None:
-                self._context.money.pay(payer, account, token, part)
-                paid += part
-                self._context.engine.emit(Rewarded(item.operator, token, part, source))
-        return paid

@@ -2,15 +2,13 @@
 
     staking.act(ActionContext(account, Join(keys, stake), source, position))
     staking.begin_epoch(EpochInput(...))                 # before all else in that block
-    staking.roster()                                     # who can be in the next set
 
 A stake is *bonded*: units of the stake token that have left the free balance of the operator's
 account. A registration that is to end stays until its validator is in no set any more; then its
-units are *unbonding*, and free `unbonding_epochs` later, once the vault has the rollup block that
-names its successors: before that its signature still counts there. Until then all of them can be
-slashed.
-One whose validator never was in a set cannot have done wrong: its units are free with the next
-epoch. From version 9 on it may have elected or displaced others, so all wait for `unbonding_ms`.
+units are *unbonding*. They are free after `unbonding_epochs` and `unbonding_ms`, once the vault has
+the rollup block that names its successors: before that its signature still counts there. Until then
+all of them can be slashed. A validator that never was in a set waits as well, because it may have
+elected or displaced others. Only where `unbonding_ms` is 0 are its units free with the next epoch.
 
 Operators of the genesis are registered from the start, with nothing staked: what deposits bring
 to their accounts is bonded up to the stake that the genesis names. So those stakes, too, are
@@ -19,8 +17,10 @@ backed by what the vault holds.
 Who is in a set, and who deserves what, is decided elsewhere and comes with `EpochInput`.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
+
+from msgspec import field, structs
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.accounts import Account
@@ -28,37 +28,47 @@ from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staked_feature import StakedFeature
-from outcry.exchange.types.block import EpochInput, ScoredEpochInput, VerdictInput
+from outcry.exchange.types.block import EpochInput, VerdictInput
 from outcry.exchange.types.faults import EpochInvalid, InsufficientFunds, StateCorrupt
-from outcry.exchange.types.genesis import PPM
+from outcry.exchange.types.genesis import PPM, UNBONDING_DAYS
 from outcry.exchange.types.network import FIRST_EPOCH, check_founders
-from outcry.exchange.types.registration import Registration, RegistrationView
+from outcry.exchange.types.registration import RegistrationView
 from outcry.exchange.validators import ValidatorRegistry
 from outcry.features.staking.rules.operator_actions import OperatorActions
 from outcry.features.staking.rules.registry import Registrant, Registry, RegistryRecord, view
 from outcry.features.staking.rules.rewards import Rewards
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
 from outcry.features.staking.types.events import (
-    EpochClosed,
     Jailed,
     LeaveAnnounced,
     Released,
     Slashed,
     StakeChanged,
 )
-from outcry.primitives.codec import Record, Unsigned
-from outcry.primitives.sections import Form
+from outcry.primitives.codec import Bytes20, Record, Unsigned
+from outcry.primitives.sections import Form, Section, decode
 
 BACKING_EPOCHS_MAX = 16  # so long a genesis stake counts that deposits have not brought yet
 _DISPLACED, _CONVICTED = "displaced", "convicted"
 
 
 class StakesRecord(Record):
-    """The stored `Staking`: registrations in `epoch`, and the block time rewards are emitted to."""
+    """The stored `Staking`: registrations in `epoch`, and the block time rewards are emitted to.
+
+    `releases` has, by operator, the block time until which a stake unbonds.
+    """
 
     epoch: Unsigned
     since_ms: Unsigned | None
     registry: RegistryRecord
+    releases: list[tuple[Bytes20, Unsigned]] = field(default_factory=list)
+
+
+def _with_release_times(sections: Mapping[str, Section]) -> StakesRecord:
+    """Convert the stakes of release 0.4.0, which stored `releases` in a section of their own."""
+    stakes = decode(sections["stakes"].data, StakesRecord)
+    (releases,) = decode(sections["long_unbonding"].data, tuple[list[tuple[bytes, int]]])
+    return structs.replace(stakes, releases=releases)
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,7 +96,7 @@ class Staking(StakedFeature, ValidatorRegistry):
 
     actions = (Join, TopUp, Leave, Unjail, RotateKeys)
     exits = (Leave,)
-    form = Form("stakes", 1, StakesRecord)
+    form = Form("stakes", 2, StakesRecord, older={1: _with_release_times})
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
@@ -97,12 +107,13 @@ class Staking(StakedFeature, ValidatorRegistry):
         self.token = genesis.token
         self.stake_min = genesis.stake_min
         self.rewards = Rewards(context, genesis)
-        self.unbonding_epochs, self.unbonding_ms = genesis.unbonding_epochs, 0
+        self.unbonding_epochs = genesis.unbonding_epochs
+        self.unbonding_ms = UNBONDING_DAYS * context.genesis.validator_day_ms
         self.on_slash: Callable[[bytes, int], None] | None = None
         """Hears of each slash, with its operator and ppm; set by the delegations."""
         self.has_pooled_stake: Callable[[Registrant], bool] = lambda _: False
         """Says whether a slash would take delegated or partly unbonded units; set likewise."""
-        self.registry = Registry(context.network)
+        self.registry = Registry()
         self._actions = OperatorActions(self)
         self._emit = context.engine.emit
         self._moved: set[Account] = set()  # whose stake changed since it was counted
@@ -204,11 +215,11 @@ class Staking(StakedFeature, ValidatorRegistry):
             raise EpochInvalid(wrong)
 
     def begin_epoch(self, given: EpochInput) -> None:
-        """Begin an epoch: releases, verdicts, rewards, then stakes whose time has come.
+        """Begin an epoch: releases, verdicts, then stakes whose time has come.
 
         From: the first block executed in the epoch, before anything else in it.
         Checks: `check`, before anything of the block was carried out.
-        Effects: `Released`, `Slashed`, `Jailed`, `Rewarded`, `EpochClosed`, `StakeChanged`.
+        Effects: `Released`, `Slashed`, `Jailed`, `StakeChanged`.
         """
         rollup = self.context.the(Rollups).number + 1  # names this epoch's set; this block cuts it
         settled = self.context.the(Inbox).settled
@@ -220,9 +231,6 @@ class Staking(StakedFeature, ValidatorRegistry):
                 self._emit(Released(operator, self.epoch))
         for verdict in given.verdicts:
             self._punish(verdict)
-        if not isinstance(given, ScoredEpochInput):  # otherwise `Payouts` closes the epoch
-            emitted, fees = self.rewards.pay(given.weights, self.context.time_ms)
-            self._emit(EpochClosed(self.epoch, emitted, fees))
         holders = set(given.holders)
         for registrant in self.registry.all():
             self._age(registrant, registrant.operator in holders, rollup, settled)
@@ -299,8 +307,8 @@ class Staking(StakedFeature, ValidatorRegistry):
     def end_block(self) -> None:
         """Rewards begin with the first block.
 
-        After the block that begins an epoch the next set is elected from `roster`: who is in it
-        then may be in that set, and its stake is not free at once any more.
+        After the block that begins an epoch the next set is elected. Whoever is registered then
+        may be in that set, and its stake is not free at once any more.
         """
         if self._elects:
             self._elects = False
@@ -338,11 +346,15 @@ class Staking(StakedFeature, ValidatorRegistry):
                 raise StateCorrupt(f"account {account.index} has a stake without a registration")
 
     def record(self) -> StakesRecord:
-        return StakesRecord(self.epoch, self.rewards.since_ms, self.registry.record())
+        registry = self.registry
+        releases = [(item.operator, item.release_ms) for item in registry.all() if item.release_ms]
+        return StakesRecord(self.epoch, self.rewards.since_ms, registry.record(), releases)
 
     def restore(self, record: StakesRecord) -> None:
         self.epoch, self.rewards.since_ms = record.epoch, record.since_ms
         self.registry.restore(record.registry, self.context.accounts)
+        for operator, release_ms in record.releases:
+            self.registry.known(operator).release_ms = release_ms
 
     # ---- questions ----------------------------------------------------------------------------
 
@@ -354,10 +366,6 @@ class Staking(StakedFeature, ValidatorRegistry):
         """A validator's own stake, in the first epochs with what the genesis has promised."""
         is_early = self.epoch <= BACKING_EPOCHS_MAX
         return registrant.account.bonded + (registrant.unbacked if is_early else 0)
-
-    def roster(self) -> list[Registration]:
-        """All registrations as an election looks at them, in ascending order of operator."""
-        return self.registry.roster(unbacked=self.epoch <= BACKING_EPOCHS_MAX)
 
     def registrations(self) -> list[RegistrationView]:
         """All registrations in the order in which they were made."""

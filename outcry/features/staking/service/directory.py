@@ -17,12 +17,7 @@ import trio
 from outcry.answers.node import OwnView
 from outcry.consensus import Member, Slot, ValidatorSet
 from outcry.consensus.participation import Standing, first_standing, keepers
-from outcry.consensus.participation.power import STAKE_FLOOR_PERCENT
-from outcry.consensus.participation.takeover import (
-    Takeover,
-    cheapest_third,
-    cheapest_third_by_ballots,
-)
+from outcry.consensus.participation.takeover import Takeover, cheapest_third_by_ballots
 from outcry.exchange import RegistrationView
 from outcry.exchange.types.faults import NoStaking
 from outcry.exchange.types.network import FIRST_EPOCH, NodeRecord, decode_node_record
@@ -43,7 +38,7 @@ from outcry.primitives import codec
 from outcry.primitives.hashing import digest
 from outcry.primitives.validator_set import SET_CERTIFICATE_BYTES_MAX, SetCertificate
 
-OTHERS_ITEMS_MAX: Final = 256  # from version 9 on, a listing only counts further registrations
+OTHERS_ITEMS_MAX: Final = 256  # a listing only counts further registrations
 OPERATOR_CHARS = 42  # 0x and 20 bytes: a text like this names an operator, any other a name
 _FREE_SOON: Final = "was in no set: its stake is free when the next epoch begins"
 _SCORES_SHOWN: Final = Shown(frozenset({"looks", "blocks", "refused"}))
@@ -89,7 +84,7 @@ class Validators(Service):
             began_ms=began_ms,
             ends_ms=began_ms + self._participation().epoch_ms,
             stake_token=self._genesis.exchange.tokens[staking.token].symbol,
-            stake_wanted=self._stake_wanted(known),
+            stake_wanted=self._stake_wanted(),
             power_total=sum(known.in_force.powers()),
             in_force=[self._view(item.operator) for item in known.in_force.members],
             following=self._following(),
@@ -102,7 +97,7 @@ class Validators(Service):
         held = {member.operator for member in known.in_force.members}
         registry = self._staking().registry
         others = [item for item in registry.all() if item.operator not in held]
-        if self.electorate() is None or len(others) <= OTHERS_ITEMS_MAX:
+        if len(others) <= OTHERS_ITEMS_MAX:
             return others, 0
         following, signers = self._computed(), self._node.rollups.awaited()
         entering = {member.operator for member in following.members} if following else set()
@@ -110,43 +105,27 @@ class Validators(Service):
         shown = sorted(others[:OTHERS_ITEMS_MAX], key=lambda item: item.number)
         return shown, len(others) - len(shown)
 
-    def electorate(self) -> Electorate | None:
-        """The stakes and ballots after the newest block; None on a network without ballots."""
-        context = self._exchange.context
-        if self._known is None or context.get(Elections) is None:
-            return None
+    def electorate(self) -> Electorate:
+        """The stakes and ballots after the newest block. Errors: `NoStaking`."""
+        known, context = self._participation(), self._exchange.context
         if self._electorate is None or self._electorate.height != context.height:
-            self._electorate = Electorate(context, self._known.in_force, self._status)
+            self._electorate = Electorate(context, known.in_force, self._status)
         return self._electorate
 
-    def _stake_wanted(self, known: Participation) -> int:
-        """The smallest stake with which one could enter: in a full set, one member's is smaller."""
+    def _stake_wanted(self) -> int:
+        """The smallest stake that registers a validator; in a full registry it has to outbid."""
         staking = self._staking()
-        if self.electorate() is not None:
-            smallest = staking.registry.next_displaced(staking.epoch)
-            least = 0 if smallest is None else smallest.account.bonded + smallest.delegated
-            return max(staking.stake_min, least + 1)
-        election, members = known.election, known.in_force.members
-        floor = 0 if election is None else -(-STAKE_FLOOR_PERCENT * election.median // 100)
-        wanted = max(known.rules.stake_min, floor)
-        if len(members) < known.rules.members_max:
-            return wanted
-        stakes = [found.stake for one in members if (found := staking.registration(one.operator))]
-        return max(wanted, min(stakes, default=0) + 1)
+        smallest = staking.registry.next_displaced(staking.epoch)
+        least = 0 if smallest is None else smallest.account.bonded + smallest.delegated
+        return max(staking.stake_min, least + 1)
 
     async def cheapest_third(self) -> Takeover:
-        """The stake that an outsider needs for a third of the power. Errors: `NoStaking`."""
-        known = self._participation()
-        if (elections := self._exchange.context.get(Elections)) is not None:
-            return await self._third_by_ballots(known, elections)
-        stakes = {item.operator: item.stake for item in self._exchange.roster()}
-        operators = [member.operator for member in known.in_force.members]
-        standings = [known.standings.get(one) or first_standing(one) for one in operators]
-        members = [(stakes.get(item.operator, 0), item.score) for item in standings]
-        return cheapest_third(known.rules, members)
+        """The stake that an outsider needs for a third of the power. Errors: `NoStaking`.
 
-    async def _third_by_ballots(self, known: Participation, elections: Elections) -> Takeover:
-        """The estimate takes a whole count, so a thread makes it once in an epoch."""
+        The estimate takes a whole count, so a thread makes it once in an epoch.
+        """
+        known = self._participation()
+        elections = self._exchange.context.the(Elections)
         async with self._estimating:
             if self._third is None or self._third[0] != known.epoch:
                 poll = elections.poll([member.operator for member in known.in_force.members])
@@ -218,9 +197,9 @@ class Validators(Service):
             short=standing.below,
             score=shown.score,
             needed=not shown.is_outside,
-            backs_voter=electorate.backs_voter(found.operator) if electorate else None,
-            stands=electorate.stands(found.operator) if electorate else None,
-            quality=electorate.quality(found.operator) if electorate else None,
+            backs_voter=electorate.backs_voter(found.operator),
+            stands=electorate.stands(found.operator),
+            quality=electorate.quality(found.operator),
         )
 
     async def score(self, who: str, epoch: int | None = None) -> responses.ScoreView:
@@ -230,8 +209,7 @@ class Validators(Service):
         """
         operator = self._find(who)
         assert self._scores is not None  # `_find`
-        electorate = self.electorate()
-        full_share = electorate.full_share(operator) if electorate else None
+        full_share = self.electorate().full_share(operator)
         return await self._scores.score(operator, epoch, full_share)
 
     def proofs(self) -> list[responses.ContradictionView]:
@@ -305,7 +283,7 @@ class Validators(Service):
             verdict = f"waits until operators admit it: outcry vote validator 0x{operator.hex()}"
         reason = _reason(registered, later or member, standing, verdict)
         awaits_release = standing.jailed_until and registered and not registered.leaving
-        if electorate and registered and not (member or later or awaits_release):
+        if registered and not (member or later or awaits_release):
             reason = _attester_reason(self._staking().registry.known(operator), electorate, verdict)
         release_ms = registered.release_ms if registered else 0
         return responses.ValidatorView(
@@ -322,7 +300,7 @@ class Validators(Service):
                 unbonding_view(self._exchange.context, units, epoch, release_ms)
                 for units, epoch in (registered.unbonding if registered else ())
             ],
-            score=electorate.score(operator) if electorate and not member else standing.score,
+            score=standing.score if member else electorate.score(operator),
             jailed_until=standing.jailed_until,
             signs_rollups=self._node.rollups.is_awaited(bytes.fromhex(keys.anchor[2:])),
             keys=keys,
@@ -436,7 +414,7 @@ def _reason(
 
 
 def _attester_reason(registered: Registrant, electorate: Electorate, verdict: str) -> str:
-    """Why a validator has no seat where ballots decide. Only winners get a `verdict` there."""
+    """Why a validator has no seat. Only the winners of a count get a `verdict`."""
     if registered.leaving:
         unbonds = registered.last_epoch is not None or electorate.overview.unbonding_ms
         return "leaving" if unbonds else _FREE_SOON

@@ -1,4 +1,4 @@
-"""The stakes, ballots and yields of all validators after one block, from version 9 on."""
+"""The stakes, ballots and yields of all validators after one block."""
 
 from collections import Counter
 from collections.abc import Callable, Mapping
@@ -238,8 +238,8 @@ def _matches(item: Registrant, part: str) -> bool:
 
 def unbonding_view(context: ExchangeContext, units: int, epoch: int, time_ms: int) -> UnbondingView:
     """Units that wait for both an epoch and a time, with the later of the two in either measure."""
-    staking, checks = context.the(Staking), context.get(Checks)
-    if checks is None or not checks.epoch_ms:
+    staking, checks = context.the(Staking), context.the(Checks)
+    if not checks.epoch_ms:
         return UnbondingView(units, epoch, time_ms or None)
     began_ms = staking.rewards.since_ms or context.time_ms
     return UnbondingView(

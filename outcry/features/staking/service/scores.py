@@ -1,7 +1,7 @@
 """Score reports: a validator's duties in an epoch, each miss, and its cost.
 
     scores = Scores(participation, index, network, height=lambda: exchange.height)
-    score = await scores.score(operator, epoch=7)
+    score = await scores.score(operator, epoch=7, full_share=share)
     score.duties[0].missed, score.duties[0].cost_each.quality
 
 Scores are made from numbers that execution keeps (`node.validators.participation`). The
@@ -117,12 +117,12 @@ class Scores:
         self._blocks = self._count = self._refused = 0
 
     async def score(
-        self, operator: bytes, epoch: int | None = None, full_share: int | None = None
+        self, operator: bytes, epoch: int | None, full_share: int
     ) -> responses.ScoreView:
         """The score of a validator in `epoch`, or in the newest one that is over and in whose set
         it was; without such a one in the one that runs.
 
-        Where pay follows stake, `full_share` is its share of the rewards if it misses nothing.
+        `full_share` is its share of the rewards if it misses nothing.
         Errors: `EpochNotKept`, `EpochTooLong`, `NotInSet`, `TooManyRequests`.
         """
         kept = self._participation
@@ -146,7 +146,7 @@ class Scores:
         )
         return _score_view(operator, judged, look, full_share)
 
-    async def _running(self, operator: bytes, full_share: int | None) -> responses.ScoreView:
+    async def _running(self, operator: bytes, full_share: int) -> responses.ScoreView:
         """The epoch that runs, judged as if its newest block were its last."""
         kept = self._participation
         opening, members, standings = self._opening(kept.epoch), kept.in_force, kept.standings
@@ -299,7 +299,7 @@ def _check_member(operator: bytes, members: ValidatorSet) -> None:
 
 
 def _score_view(
-    operator: bytes, judged: _Epoch, look: _Look | None, full_share: int | None
+    operator: bytes, judged: _Epoch, look: _Look | None, full_share: int
 ) -> responses.ScoreView:
     member = judged.members.member(operator)
     assert member is not None  # `_check_member`
@@ -414,13 +414,9 @@ class _Costs:
         duties: Mapping[str, Tally],
         slots: Collection[int],
         before: int | None,
-        full_share: int | None,
+        full_share: int,
     ) -> None:
-        weights = dict(judged.judgement.weights)
-        member = judged.members.member(operator)
-        assert member is not None  # `_check_member`
-        self._earns = member.power if weights[operator] else 0
-        self._others = sum(weights.values()) - weights[operator]
+        self._earns = bool(dict(judged.judgement.weights)[operator])
         self._full_share = full_share
         self._duties = duties
         self._slots = slots
@@ -441,11 +437,7 @@ class _Costs:
 
     def reward(self, measured: int) -> int:
         """The share of the rewards with a quality of `measured`, in parts."""
-        if self._full_share is not None and self._earns:
-            return self._full_share * measured // SCORE_ONE
-        weight = self._earns * measured
-        total = self._others + weight
-        return weight * SCORE_ONE // total if total else 0
+        return self._full_share * measured // SCORE_ONE if self._earns else 0
 
     @staticmethod
     def _factor(before: int, measured: int) -> int:

@@ -7,7 +7,7 @@ from msgspec.structs import replace
 from outcry.answers.node import OwnView, Status
 from outcry.consensus.participation import SCORE_ONE
 from outcry.exchange.governance.resolutions import Resolutions
-from outcry.features.staking.rules.convictions import Convictions, ExemptObjections
+from outcry.features.staking.rules.convictions import Convictions
 from outcry.features.staking.service.directory import Validators
 from outcry.node.service import Service
 from outcry.node.telemetry.metrics import Metric
@@ -18,13 +18,12 @@ class StakingService(Service):
 
     async def prepare(self) -> None:
         self._node.rollups.recalled.is_reused = self._is_reused
-        self._node.rollups.is_objection_exempt = self._is_objection_exempt
 
     def extend_status(self, status: Status) -> Status:
         resolutions = self._node.exchange.context.get(Resolutions)
         ends_ms = 0 if resolutions is None else resolutions.ends_ms
-        electorate = self._node.service(Validators).electorate()
-        idle_ppm = None if electorate is None else electorate.idle_ppm
+        has_stakes = self._node.participation is not None
+        idle_ppm = self._node.service(Validators).electorate().idle_ppm if has_stakes else None
         return replace(status, own=self._own(), ends_ms=ends_ms, idle_stake_ppm=idle_ppm)
 
     def metrics(self) -> Iterator[Metric]:
@@ -36,11 +35,6 @@ class StakingService(Service):
         if self._node.role == "gateway":
             return None
         return self._node.service(Validators).own(self._node.keys.evm_address())
-
-    def _is_objection_exempt(self) -> bool:
-        """Whether an objection is safe to sign. Before version 8 it could cost the whole stake."""
-        context = self._node.exchange.context
-        return context.get(Convictions) is None or context.get(ExemptObjections) is not None
 
     def _is_reused(self, number: int) -> bool:
         """Whether a rollup block with this number may have been signed before a joint restart."""

@@ -19,10 +19,9 @@ from outcry.node.api.texts import unhexed
 
 
 def _electorate(node: NodeInterface) -> Electorate:
-    found = node.service(Validators).electorate()
-    if found is None:
+    if node.exchange.staking is None:
         raise NoDelegation
-    return found
+    return node.service(Validators).electorate()
 
 
 async def read_staking(call: Call[Nothing, Nothing]) -> StakingView:
@@ -43,8 +42,9 @@ async def read_stake(call: Call[ValidatorQuery, Nothing]) -> ValidatorStakeView:
 
 async def list_delegations(call: Call[AccountQuery, Nothing]) -> AccountDelegations:
     """An account's delegations."""
-    electorate, address = call.node.service(Validators).electorate(), call.parameters.address
-    return AccountDelegations(electorate.delegations(unhexed(address)) if electorate else [])
+    if call.node.exchange.staking is None:
+        return AccountDelegations([])
+    return AccountDelegations(_electorate(call.node).delegations(unhexed(call.parameters.address)))
 
 
 ROUTES = [

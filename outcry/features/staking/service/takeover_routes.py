@@ -34,13 +34,13 @@ async def read_takeover(call: Call[Nothing, Nothing]) -> TakeoverView:
         return min(AMOUNT_MAX, sum(prices[one].value(amounts[one]) for one in priced))
 
     third = await node.service(Validators).cheapest_third()
-    admission = context.get(ValidatorAdmission)
+    admission = context.the(ValidatorAdmission)
     held = {token: units for token, units in enumerate(context.supply) if units}
     return TakeoverView(
         stake_token=context.tokens[staking.token].symbol,
         stake=min(AMOUNT_MAX, third.stake),
         validators=third.validators,
-        needs_admission=admission is not None and (admission.is_required or admission.is_forced),
+        needs_admission=admission.is_required or admission.is_forced,
         reference=context.tokens[reference].symbol,
         stake_value=value({staking.token: third.stake}) if staking.token in prices else None,
         vault_value=value(held),

@@ -77,8 +77,8 @@ class NoDelegation(ActionFault, code="E992"):
 
     def __init__(self) -> None:
         super().__init__(
-            "ballots, commissions, delegations and partial unbonding need a network with staking "
-            f"and version 9 of the protocol; {self.advice}"
+            "ballots, commissions, delegations and partial unbonding need a network with staking; "
+            f"{self.advice}"
         )
 
 

@@ -24,7 +24,7 @@ class KeysView(msgspec.Struct, frozen=True):
 class UnbondingView(msgspec.Struct, frozen=True):
     """Units of a stake that are free again when `epoch` begins.
 
-    From version 9 on, `time_ms` is the block time of that. Both assume epochs of today's length.
+    `time_ms` is the block time of that. Both assume epochs of today's length.
     """
 
     units: int
@@ -103,11 +103,10 @@ class ListingView(msgspec.Struct, frozen=True):
     """All validators after the block at `height`.
 
     The epoch ends with the first block whose time is at least `ends_ms`. `stake_wanted` is the
-    smallest stake for a vote, as of the newest election. `in_force` are the members of the present
+    smallest stake that registers a validator. `in_force` are the members of the present
     set by place, and `others` all other registrations, oldest first.
 
-    From version 9 on, `stake_wanted` registers a validator, and ballots decide on its seat. If
-    there are more than 256 others, the youngest of those that no set needs are `omitted`:
+    If there are more than 256 others, the youngest of those that no set needs are `omitted`:
     `/v1/staking/validators` has them all.
     """
 
@@ -222,7 +221,7 @@ class ScoreView(msgspec.Struct, frozen=True):
     if it ended now.
 
     `first` to `last` are the heights of the epoch's blocks. `reward` is the validator's share of
-    its rewards, from version 9 on with its delegators and at the present stakes. `score_before` is
+    its rewards, with its delegators and at the present stakes. `score_before` is
     null if the node does not know the epoch before any more. `note` says what is left out, and why.
     """
 

@@ -5,8 +5,8 @@ from outcry.exchange.types.genesis import UNBONDING_DAYS
 from outcry.features.keepers.rules import CHALLENGED_FILES_MAX
 from outcry.features.staking.rules.checks import ROUNDS
 from outcry.features.staking.rules.delegations import EPOCH_SETTLEMENTS_MAX
-from outcry.features.staking.rules.elections import VALIDATORS_REGISTERED_MAX
 from outcry.features.staking.rules.payouts import VOTER_COMMISSION_PPM
+from outcry.features.staking.rules.registry import VALIDATORS_REGISTERED_MAX
 from outcry.features.staking.types import delegation
 from outcry.features.staking.types.ballots import CHOICES_ITEMS_MAX
 from outcry.primitives.election.phragmen import INCUMBENT_PERCENT

@@ -27,7 +27,6 @@ from outcry.consensus.participation.power import (
 from outcry.consensus.participation.rules import PPM
 from outcry.consensus.participation.score import FALL_DIVISOR, RISE_DIVISOR, SHARE_FLOOR
 from outcry.exchange.types.genesis import FEE_SHARE_DEFAULT_PPM, INFLATION_DEFAULT_PPM, StorageRules
-from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.features.staking.rules.stakes import BACKING_EPOCHS_MAX
 from outcry.node.orders.unsealing.punctuality import GRACE_MS
 from outcry.primitives.ipfs.pieces import PIECE_BYTES
@@ -76,7 +75,6 @@ FIGURES = [
     f"moved <= {CHANGE_POWER_MAX * CHANGE_DIVISOR + POWER_TOTAL % CHANGE_DIVISOR:,} "
     f"/ {CHANGE_DIVISOR}",
     f"In the first {BACKING_EPOCHS_MAX} epochs",
-    f"room for {REGISTRATIONS_ITEMS_MAX} registrations",
     f"| {percent(RULES.slash_contradiction_ppm)} | for {_JAIL} epochs |",
     f"no vote in {NAMED[RULES.idle_epochs_max]} epochs in a row",
     f"if at least {IDLE_CHANCES_MIN} votes were due",

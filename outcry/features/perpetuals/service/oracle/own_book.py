@@ -5,6 +5,7 @@ from fractions import Fraction
 from typing import Final
 
 from outcry.exchange import Exchange
+from outcry.exchange.due import NOW
 from outcry.exchange.types.genesis import margin_token
 from outcry.features.perpetuals.service.oracle.source import Quote, Source
 from outcry.features.perpetuals.service.settings import OWN_BOOK
@@ -27,7 +28,7 @@ class OwnBook(Source):
         self,
         exchange: Exchange,
         is_behind: Callable[[], bool],
-        due_ms: Callable[[], int | None] = lambda: None,
+        due_ms: Callable[[], int] = lambda: NOW,
     ) -> None:
         self._exchange = exchange
         self._is_behind = is_behind

@@ -15,6 +15,7 @@ import trio
 
 from outcry.consensus import BlocksWanted, Priced
 from outcry.exchange import Exchange
+from outcry.exchange.due import NOW
 from outcry.exchange.types.genesis import PPM
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.perpetuals.rules.oracle import Oracle
@@ -70,7 +71,7 @@ class PriceReporter:
         exchange: Exchange,
         is_behind: Callable[[], bool],
         now_ms: Callable[[], int] | None = None,
-        due_ms: Callable[[], int | None] = lambda: None,
+        due_ms: Callable[[], int] = lambda: NOW,
     ) -> None:
         self._exchange = exchange
         self._due_ms = due_ms
