@@ -8,13 +8,13 @@ from outcry.features.perpetuals.service.oracle.median import QUOTE_AGE_MS_MAX
 from outcry.features.perpetuals.service.oracle.reporting import REPORT_INTERVAL_MS
 from outcry.features.perpetuals.service.oracle.walk import FIRST_PRICES, STRAY_PPM_MAX
 from outcry.features.perpetuals.service.oracle_routes import UNCACHED_REPORTS_ITEMS_MAX
-from outcry.primitives.prices import LEGACY_PRICES_ITEMS_MAX, PRICES_ITEMS_MAX
+from outcry.primitives.prices import PRICES_ITEMS_MAX
 
 _OFTEN = {500: "Twice a second", 1_000: "once a second"}
 
 FIGURES = [
     f"at most {bulk.BULK_BYTES_MAX >> 20} MiB and {bulk.ROWS_ITEMS_MAX:,} tickers",
-    f"up to {PRICES_ITEMS_MAX} prices, or {LEGACY_PRICES_ITEMS_MAX} before",
+    f"up to {PRICES_ITEMS_MAX} prices",
     f"more than {UNCACHED_REPORTS_ITEMS_MAX} reports",
     f"{_OFTEN[REPORT_INTERVAL_MS]}, for each perpetual market",
     f"older than {QUOTE_AGE_MS_MAX // 1_000} seconds is dropped",
