@@ -42,18 +42,9 @@ from outcry.exchange.types.reports import ValidatorReport
 from outcry.exchange.work.allowances import Allowances
 from outcry.exchange.work.carry_over import CarryOver
 from outcry.exchange.work.parameters import WorkParameters
-from outcry.features.amm.rules import Amm, Conversions, Groups
-from outcry.features.amm.rules.resizing import PositionResizing
-from outcry.features.amm.rules.safeguards import (
-    CoverBaselines,
-    GuardedQuotes,
-    PaidDisplacement,
-    SeparateLaterTokens,
-)
+from outcry.features.amm.rules import Amm, Conversions, Groups, PositionResizing
 from outcry.features.credentials.rules import Credentials, Restrictions
 from outcry.features.crosschain.rules import Crosschain, Locks
-from outcry.features.crosschain.rules.limits import LockLimits
-from outcry.features.crosschain.rules.locks import LocksAwaitRollups
 from outcry.features.feeds.rules import Feeds
 from outcry.features.funds.rules import (
     FundMotions,
@@ -63,9 +54,6 @@ from outcry.features.funds.rules import (
     TicketCancellations,
     Treasury,
 )
-from outcry.features.funds.rules.fund import RedeemableShares
-from outcry.features.funds.rules.limits import FundLimits
-from outcry.features.funds.rules.queues import FirmTickets
 from outcry.features.governance.rules import Governance
 from outcry.features.keepers.rules import Keepers
 from outcry.features.leases.rules import Leases
@@ -74,7 +62,6 @@ from outcry.features.loans.rules import Loans
 from outcry.features.loans.rules.quotes import Ceilings
 from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.rules.featured import Placements
-from outcry.features.marketplace.rules.safeguards import ShopSafeguards
 from outcry.features.moderation.rules import LeaseDeclines, Moderation
 from outcry.features.names.rules import Names
 from outcry.features.notes.rules import Notes
@@ -85,13 +72,11 @@ from outcry.features.perpetuals.rules.atomic_orders import AtomicOrders
 from outcry.features.perpetuals.rules.feature import Perpetuals
 from outcry.features.perpetuals.rules.oracle import Oracle
 from outcry.features.pricing.rules import Budgets, DownloadCredits, PaidLeases, Pricing
-from outcry.features.pricing.rules.paid_volumes import PaidVolumes
 from outcry.features.pricing.rules.reference_prices import ReferencePrices
 from outcry.features.proven.rules import Proven
 from outcry.features.proven.rules.abandonment import ProvenAbandonment
 from outcry.features.proven.rules.allowances import ProvenAllowances
 from outcry.features.proven.rules.head import ProvenHead
-from outcry.features.proven.rules.succession import ProvenSuccession
 from outcry.features.rooms.rules import Rooms
 from outcry.features.staking.rules.admission import ValidatorAdmission
 from outcry.features.staking.rules.checks import Checks
@@ -177,24 +162,12 @@ _PLACED: Final[tuple[type[Feature], ...]] = (
     CarryOver,
     ProvenAllowances,
     ProvenAbandonment,
-    ProvenSuccession,
     ProvenHead,
-    GuardedQuotes,
     PauseVotes,
     ReferencePrices,
-    CoverBaselines,
     PositionResizing,
-    PaidVolumes,
-    PaidDisplacement,
-    ShopSafeguards,
-    RedeemableShares,
-    LocksAwaitRollups,
     OverdueRollups,
-    SeparateLaterTokens,
     OutflowLimits,
-    LockLimits,
-    FundLimits,
-    FirmTickets,
     ValidatorAdmission,
     Checks,
     Elections,

@@ -79,6 +79,16 @@ class Form(Generic[T]):
         )
 
 
+def joined(record: type[T], *names: str) -> Callable[[Mapping[str, Section]], T]:
+    """The conversion for a record that has the fields of these earlier sections, in this order."""
+
+    def convert(sections: Mapping[str, Section]) -> T:
+        parts = (decode(sections[name].data, list[msgspec.Raw]) for name in names)
+        return decode(codec.encode([one for part in parts for one in part]), record)
+
+    return convert
+
+
 def encode(record: object) -> bytes:
     """The bytes of a record, which may have large integers."""
     try:

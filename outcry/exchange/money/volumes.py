@@ -6,28 +6,42 @@ Days are those of block time in UTC: the one that runs counts, and the 29 before
 for both sides, by its units of one token, whichever side of the market that is on; in a market
 without it nothing counts. A new tier is in force from the next block on.
 
+A trade counts only as far as its fees would pay for at half of the lowest taker's rate. That rate
+is from the genesis, because anybody can open a market without fees. If the genesis has no fees at
+all, all volume counts.
+
 When a day is over its volumes are taken off account by account, a limited number in a block. The
 others keep their tier some blocks longer.
 """
 
 from bisect import bisect_right
 from collections import Counter, deque
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
+from typing import Protocol
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER
 from outcry.exchange.feature import Feature
 from outcry.exchange.matching.pools import POOL_ORDER
 from outcry.exchange.money.accounts import Account
+from outcry.exchange.types.actions import Side
 from outcry.exchange.types.events import Filled, TierChanged
 from outcry.exchange.types.faults import StateCorrupt
-from outcry.exchange.types.genesis import Market
+from outcry.exchange.types.genesis import PPM, Market
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 
 DAY_MS = 24 * 3_600_000
 DAYS = 30
 FORGOTTEN_PER_BLOCK_ITEMS_MAX = 10_000  # accounts whose volume of a day ends; then the next block
+TOLERANCE_FACTOR = 2  # for reference prices that lag, and for conversions' lower rates
+
+
+class TokenPrices(Protocol):
+    """The prices by which fees in other tokens are valued."""
+
+    def convert(self, units: int, token: int, other: int) -> int:
+        """What units of a token are worth in units of another, rounded down."""
 
 
 class VolumesRecord(Record):
@@ -46,16 +60,18 @@ class Volumes(Feature):
     """
 
     form = Form("volumes", 1, VolumesRecord)
+    prices: TokenPrices  # set by the feature that keeps them
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
         fees = context.genesis.fees
+        self._token = fees.volume_token
         self._worth = [_worth(market, fees.volume_token) for market in context.markets]
         self._steps = [tier.volume for tier in fees.tiers]
         self._units: dict[Account, int] = {}
         self._days: deque[tuple[int, dict[Account, int]]] = deque()  # the oldest first
-        self.paid_part: Callable[[Filled, int], int] | None = None
-        """Gives the part of a trade's volume that its fees have paid for; set by its feature."""
+        books = context.engine.books[: len(context.genesis.markets)]
+        self._rate_ppm = min((ppm for book in books for ppm in book.taker_ppm if ppm), default=0)
 
     def open_market(self, _number: int, market: Market) -> None:
         self._worth.append(_worth(market, self.context.genesis.fees.volume_token))
@@ -79,8 +95,8 @@ class Volumes(Feature):
             maker, taker = known(fill.maker_account).owner, known(fill.taker_account).owner
             per_tick, per_lot = worth[fill.market]
             units = 0 if maker is taker else fill.size * (fill.price * per_tick + per_lot)
-            if units and self.paid_part is not None:
-                units = self.paid_part(fill, units)
+            if units and self._rate_ppm:
+                units = self._paid_part(fill, units)
             if fill.maker != POOL_ORDER:
                 traded[maker] = traded.get(maker, 0) + units
             traded[taker] = traded.get(taker, 0) + units
@@ -92,6 +108,21 @@ class Volumes(Feature):
                 today[owner] = today.get(owner, 0) + units
                 self._change(owner, units)
         self._forget(day - DAYS)
+
+    def _paid_part(self, fill: Filled, volume: int) -> int:
+        """The part of a trade's volume that its fees have paid for."""
+        book, counted = self.context.engine.books[fill.market], self._token
+        base_fee, quote_fee = fill.taker_fee, fill.maker_fee
+        if fill.side is Side.SELL:
+            base_fee, quote_fee = quote_fee, base_fee
+        paid = 0
+        for token, fee in (book.quote, quote_fee), (book.base, base_fee):
+            units = fee * TOLERANCE_FACTOR * PPM // self._rate_ppm
+            if token != counted:
+                units = self.prices.convert(units, token, counted)
+            if (paid := paid + units) >= volume:
+                return volume
+        return paid
 
     def due_ms(self) -> int:
         return (self._days[0][0] + DAYS) * DAY_MS if self._days else NEVER

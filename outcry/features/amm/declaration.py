@@ -15,7 +15,6 @@ if TYPE_CHECKING:
     from outcry.features.amm import client, rules
     from outcry.features.amm.cli import convert, liquidity, remarks
     from outcry.features.amm.client import moving
-    from outcry.features.amm.rules import resizing, safeguards
     from outcry.features.amm.service import history, holdings, ledger, routes, statistics, tables
     from outcry.features.amm.types import actions
 else:
@@ -25,18 +24,7 @@ FEATURE = Declaration(
     TypesPart(
         always_sealed=lambda: [actions.AddLiquidity, actions.Convert, actions.IncreaseLiquidity]
     ),
-    RulesPart(
-        classes=lambda: [
-            rules.Amm,
-            rules.Conversions,
-            rules.Groups,
-            safeguards.GuardedQuotes,
-            safeguards.CoverBaselines,
-            resizing.PositionResizing,
-            safeguards.PaidDisplacement,
-            safeguards.SeparateLaterTokens,
-        ]
-    ),
+    RulesPart(classes=lambda: [rules.Amm, rules.Conversions, rules.Groups, rules.PositionResizing]),
     DataPart(
         tables=lambda: tables.TABLES,
         recorders=lambda: [history.LiquidityRecorder(), statistics.VolumeRecorder()],

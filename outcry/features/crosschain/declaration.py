@@ -24,7 +24,6 @@ if TYPE_CHECKING:
         warnings,
     )
     from outcry.features.crosschain.client import moving
-    from outcry.features.crosschain.rules import limits, locks
     from outcry.features.crosschain.service import (
         history,
         holdings,
@@ -37,9 +36,7 @@ else:
     import_on_demand(__name__)
 
 FEATURE = Declaration(
-    RulesPart(
-        classes=lambda: [rules.Locks, rules.Crosschain, locks.LocksAwaitRollups, limits.LockLimits]
-    ),
+    RulesPart(classes=lambda: [rules.Locks, rules.Crosschain]),
     DataPart(
         tables=lambda: tables.TABLES,
         recorders=lambda: [history.LockRecorder()],

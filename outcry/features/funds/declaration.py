@@ -16,8 +16,6 @@ if TYPE_CHECKING:
     from outcry.features.funds.cli import devnet, exits
     from outcry.features.funds.cli import fund as cli_fund
     from outcry.features.funds.client import moving, terms
-    from outcry.features.funds.rules import fund as rules_fund
-    from outcry.features.funds.rules import limits, queues
     from outcry.features.funds.service import (
         history,
         holdings,
@@ -39,9 +37,6 @@ FEATURE = Declaration(
             rules.FundQueues,
             rules.TicketCancellations,
             rules.FundMotions,
-            rules_fund.RedeemableShares,
-            limits.FundLimits,
-            queues.FirmTickets,
         ]
     ),
     DataPart(

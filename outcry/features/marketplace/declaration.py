@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from outcry.features.marketplace import client, rules
     from outcry.features.marketplace.cli import remarks, shop
     from outcry.features.marketplace.client import moving, terms
-    from outcry.features.marketplace.rules import featured, safeguards
+    from outcry.features.marketplace.rules import featured
     from outcry.features.marketplace.service import discussions as service_discussions
     from outcry.features.marketplace.service import holdings, ledger, routes, service
     from outcry.features.marketplace.types import actions
@@ -29,7 +29,7 @@ FEATURE = Declaration(
         always_sealed=lambda: [actions.BuyItem],
         room_prefixes=lambda: [types_discussions.ROOM_PREFIX],
     ),
-    RulesPart(classes=lambda: [rules.Marketplace, featured.Placements, safeguards.ShopSafeguards]),
+    RulesPart(classes=lambda: [rules.Marketplace, featured.Placements]),
     DataPart(
         holding_sources=lambda: [holdings.ShopHoldings()],
         ledger_sources=lambda: [ledger.EscrowSource()],

@@ -14,7 +14,7 @@ from outcry.primitives.lazy_imports import import_on_demand
 if TYPE_CHECKING:
     from outcry.features.pricing import client, rules
     from outcry.features.pricing.cli import fees
-    from outcry.features.pricing.rules import paid_volumes, reference_prices
+    from outcry.features.pricing.rules import reference_prices
     from outcry.features.pricing.service import (
         downloads,
         ledger,
@@ -35,7 +35,6 @@ FEATURE = Declaration(
             rules.DownloadCredits,
             rules.Budgets,
             reference_prices.ReferencePrices,
-            paid_volumes.PaidVolumes,
         ]
     ),
     DataPart(

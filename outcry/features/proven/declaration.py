@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from outcry.features.proven import client, rules
     from outcry.features.proven.cli import doctor, group, notices, remarks, warnings
     from outcry.features.proven.client import moving
-    from outcry.features.proven.rules import abandonment, allowances, head, succession
+    from outcry.features.proven.rules import abandonment, allowances, head
     from outcry.features.proven.service import (
         channels,
         holdings,
@@ -39,7 +39,6 @@ FEATURE = Declaration(
             rules.Proven,
             allowances.ProvenAllowances,
             abandonment.ProvenAbandonment,
-            succession.ProvenSuccession,
             head.ProvenHead,
         ]
     ),

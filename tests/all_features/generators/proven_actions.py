@@ -6,7 +6,6 @@ from outcry.exchange import Exchange
 from outcry.exchange.types.actions import Action, Lifetime, Pay, Side
 from outcry.features.proven.rules import Proven
 from outcry.features.proven.rules.ledger import ProvenLedger
-from outcry.features.proven.rules.succession import ProvenSuccession
 from outcry.features.proven.types.actions import (
     CancelProven,
     OperateState,
@@ -56,7 +55,7 @@ def preferred_action(draw: Draw) -> type[Action] | None:
 
 def _may_succeed(draw: Draw) -> bool:
     ledger = proven_ledger(draw.exchange)
-    return bool(ledger and ledger.has_ended and draw.exchange.context.get(ProvenSuccession))
+    return bool(ledger and ledger.has_ended)
 
 
 @generates(OperateState, "proven", 0.1, "validators")

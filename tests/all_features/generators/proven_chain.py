@@ -8,7 +8,6 @@ from msgspec.structs import replace
 from outcry.exchange import EpochInput
 from outcry.exchange.types.reports import ValidatorReport
 from outcry.exchange.types.scopes import NOBODY
-from outcry.features.proven.rules.abandonment import ProvenAbandonment
 from outcry.features.proven.rules.backlog import PendingBlock
 from outcry.features.proven.rules.ledger import ProvenLedger
 from outcry.features.proven.types.reports import (
@@ -117,9 +116,7 @@ class StateChain:
         draw = self._draw
         if draw.chance(0.3 if proven_ledger(draw.exchange).is_abandoned else 0.001):
             self.condition = "closed"
-        elif self.has_diverged or (
-            draw.exchange.context.get(ProvenAbandonment) and draw.chance(0.003)
-        ):
+        elif self.has_diverged or (draw.chance(0.003)):
             self.has_diverged = True
         elif self._draw.chance(0.004 if self.condition == "running" else 0.2):
             self.condition = "foreign_block" if self.condition == "running" else "running"

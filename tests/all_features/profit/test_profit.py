@@ -12,13 +12,12 @@ from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.pauses import action_pause
 from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.work.allowance import Allowance
-from outcry.features.amm.rules import Amm
+from outcry.features.amm.rules import auctions
 from outcry.features.amm.rules.cover import Cover
 from outcry.features.amm.rules.quoting import QuoteGuard
 from outcry.features.marketplace.rules.arbiters import Arbiters
 from outcry.features.marketplace.rules.reviews import Reviews
 from outcry.features.pricing.rules import reference_prices
-from outcry.features.pricing.rules.paid_volumes import PaidVolumes
 from outcry.features.pricing.rules.reference_prices import ReferencePrices
 from tests.all_features.__main__ import main
 from tests.all_features.findings import Violation
@@ -53,7 +52,7 @@ def without(owner, method):
 def pools_that_cross_their_books():
     with (
         patch.multiple(QuoteGuard, allows=lambda *_: True, audit=lambda *_: None),
-        patch.object(Amm, "firm_key", lambda _, side: side.best_key),
+        patch.object(auctions, "firm_key", lambda side: side.best_key),
     ):
         yield
 
@@ -65,7 +64,7 @@ def any_trade_sets_the_price():
         yield
 
 
-all_volume_counts = changed(PaidVolumes, "_paid_part", lambda *given: given[-1])
+all_volume_counts = changed(Volumes, "_paid_part", lambda *given: given[-1])
 
 TRICKS = {  # the mistake that lets each pay, and its finding
     strategies.trigger_stops: (pools_that_cross_their_books, "profit: .* from the holder"),

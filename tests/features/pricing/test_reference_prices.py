@@ -9,8 +9,7 @@ from outcry.exchange.types.genesis import Market
 from outcry.exchange.types.service_prices import DOLLAR
 from outcry.features.amm.rules import Amm
 from outcry.features.amm.types.actions import RemoveLiquidity
-from outcry.features.pricing.rules.dollar_prices import HOUR_MS, HOURS
-from outcry.features.pricing.rules.reference_prices import ReferencePrices
+from outcry.features.pricing.rules.reference_prices import HOUR_MS, HOURS, ReferencePrices
 from outcry.primitives.liquidity.arithmetic import Q96, root_of, tick_at
 from tests.exchange import perpetual_world
 from tests.exchange.world import World, buy, codes, restored, sell

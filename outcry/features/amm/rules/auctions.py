@@ -5,7 +5,6 @@ found by bisection. Providers get the difference between the auction's price and
 """
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Callable
 from itertools import accumulate, takewhile
 
 from outcry.exchange.matching.auctions import Clearing
@@ -52,9 +51,7 @@ def clearing(pool: LiquidityPool, book: Book) -> Clearing | None:
     return Clearing(price, min(wanted(price), offered(-price)), wanted(price) - offered(-price))
 
 
-def hold(
-    engine: Engine, pool: LiquidityPool, book: Book, firm_key: Callable[[BookSide], int | None]
-) -> None:
+def hold(engine: Engine, pool: LiquidityPool, book: Book) -> None:
     """Trade the lots of an auction.
 
     Effects: `Filled`; `Closed` for the orders that are filled, and for those that still cross the
@@ -80,6 +77,11 @@ def hold(
     pool.commit(sweep, price)
     _cancel_crossing(engine, other, firm_key(side))
     _cancel_crossing(engine, side, firm_key(other))
+
+
+def firm_key(side: BookSide) -> int | None:
+    """The key of a side's best order. A pool's quote gives way to an order that crosses it."""
+    return None if side.best is None else side.best.key
 
 
 def fill_resting(engine: Engine, order: Order, against: BookSide, price: int, lots: int) -> None:

@@ -1,8 +1,8 @@
 """Cover for impermanent loss, out of money that a sponsor has set aside: nothing is minted.
 
 A provider can open a position at any price in an empty pool, and trade it back to the true one at
-once. So from version 8 on a loss counts only since the position's *baseline*: what it holds at the
-reference price after its first day. To falsify that, it must be open to arbitrage.
+once. So a loss counts only since the position's *baseline*: what it holds at the reference price
+after its first day. To falsify that, it must be open to arbitrage.
 """
 
 from collections import Counter, OrderedDict
@@ -32,16 +32,16 @@ class BaselineWait(NamedTuple):
 class Cover:
     """The cover of all pools.
 
-    If it `needs_baselines`, new positions are `waiting` for theirs, the soonest first. `baselines`
-    are units of base and quote, by the position's number. If a position was resized, its entry in
-    `parts` is the liquidity that is still covered, as if it had been left alone.
+    New positions are `waiting` for their baselines, the soonest first. `baselines` are units of
+    base and quote, by the position's number; a stored position that is in neither has its deposit
+    as its baseline. If a position was resized, its entry in `parts` is the liquidity that is still
+    covered, as if it had been left alone.
     """
 
     def __init__(self, custody: Custody) -> None:
         self._context, self._custody = custody.context, custody
         self._covered: OrderedDict[int, Position] = OrderedDict()  # the oldest first
         self._set_aside: Counter[tuple[Pool, Account]] = Counter()
-        self.needs_baselines = False
         self.waiting: OrderedDict[int, BaselineWait] = OrderedDict()
         self.baselines: dict[int, tuple[int, int]] = {}
         self.parts: dict[int, Position] = {}
@@ -70,10 +70,11 @@ class Cover:
         self._custody.pay_displacement(pool, token, fee, source)
 
     def _displace(self, pool: Pool, units: int) -> int:
-        """End the smallest sponsor's cover; the fee for that. Errors: `DepositTooSmall`."""
-        sizes = dict(pool.cover)
-        if self._custody.charges_displacement:  # or a short-lived position would make it free
-            sizes = {one: free + self._set_aside[pool, one] for one, free in sizes.items()}
+        """End the smallest sponsor's cover; the fee for that. Errors: `DepositTooSmall`.
+
+        What is set aside counts, too, or a short-lived position would make displacing it free.
+        """
+        sizes = {one: free + self._set_aside[pool, one] for one, free in pool.cover.items()}
         smallest = min(sizes, key=sizes.__getitem__)
         if units <= sizes[smallest]:
             raise DepositTooSmall(
@@ -95,8 +96,7 @@ class Cover:
         sponsor = position.sponsor = max(free, key=free.__getitem__)
         position.cover = min(free[sponsor], position.deposit[QUOTE] * terms.COVER_PPM // PPM)
         free[sponsor] -= position.cover
-        if self.needs_baselines:
-            self._wait(position, position.pool.clock_ms + terms.BASELINE_MS)
+        self._wait(position, position.pool.clock_ms + terms.BASELINE_MS)
 
     def _wait(self, position: Position, clock_ms: int) -> None:
         due_ms = self._context.time_ms + terms.BASELINE_MS

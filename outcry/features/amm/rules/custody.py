@@ -28,8 +28,6 @@ class Custody:
     def __init__(self, context: ExchangeContext) -> None:
         self.context = context
         self.account = context.accounts.open(pools_address(context.network))
-        self.charges_displacement = False
-        self.separates_later_tokens = False
         self._claims: dict[Account, list[Position | Reward]] = {}
         self._cover: dict[Account, Counter[int]] = {}  # free and set aside, by token
         self._values: dict[Account, dict[int, int]] = {}
@@ -62,12 +60,16 @@ class Custody:
             )
 
     def is_separate(self, token: int) -> bool:
-        """Whether deposits of a token may displace only deposits of the same token."""
-        return self.separates_later_tokens and token in self.context.later_tokens
+        """Whether deposits of a token may displace only deposits of the same token.
+
+        A later token's size is fixed at its admission, but it may lose its value, or its issuer may
+        mint it.
+        """
+        return token in self.context.later_tokens
 
     def displacement_fee(self, displaced: int) -> int:
         """The units that go from a sponsor's deposit to the network if it displaces so many."""
-        return displaced * DISPLACEMENT_PPM // PPM if self.charges_displacement else 0
+        return displaced * DISPLACEMENT_PPM // PPM
 
     def pay_displacement(self, pool: Pool, token: int, fee: int, source: bytes) -> None:
         """Pay that fee out of a deposit that the pools have received. Effects: `PoolTransfer`."""

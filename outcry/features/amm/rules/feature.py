@@ -12,12 +12,12 @@ from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.events import NO_SOURCE, Event
 from outcry.exchange.types.faults import StateCorrupt
-from outcry.features.amm.rules.cover import Cover
+from outcry.features.amm.rules.cover import BaselineWait, Cover
 from outcry.features.amm.rules.custody import Custody
 from outcry.features.amm.rules.pool import Pool
 from outcry.features.amm.rules.positions import Positions
 from outcry.features.amm.rules.quoting import QuoteGuard
-from outcry.features.amm.rules.records import AmmRecord, LiquidityPoolRecord, PositionRecord
+from outcry.features.amm.rules.records import AMM, AmmRecord, LiquidityPoolRecord, PositionRecord
 from outcry.features.amm.rules.rewards import Rewards
 from outcry.features.amm.types.actions import (
     AddLiquidity,
@@ -31,7 +31,6 @@ from outcry.features.amm.types.errors import NoLiquidityPool
 from outcry.features.amm.types.terms import USUAL_FEE_PPM
 from outcry.features.listings.types import MarketRefused
 from outcry.primitives.liquidity.curve import SPACINGS
-from outcry.primitives.sections import Form
 
 
 class Amm(Custodian):
@@ -39,7 +38,7 @@ class Amm(Custodian):
 
     actions = (AddLiquidity, RemoveLiquidity, Collect, FundReward, SetCover, OpenMarketWithPoolFee)
     exits = (RemoveLiquidity, SetCover)
-    form = Form("amm", 1, AmmRecord)
+    form = AMM
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
@@ -107,11 +106,6 @@ class Amm(Custodian):
 
     def may_quote(self, pool: Pool, side: BookSide) -> bool:
         return self.guard.allows(pool, side)
-
-    def firm_key(self, side: BookSide) -> int | None:
-        if not self.guard.is_active:
-            return side.best_key
-        return None if side.best is None else side.best.key
 
     def on_pauses_changed(self) -> None:
         for pool in self.pools.values():
@@ -220,15 +214,22 @@ class Amm(Custodian):
         self.custody.audit()
 
     def record(self) -> AmmRecord:
+        cover, pools = self.cover, sorted(self.pools.items())
         return AmmRecord(
-            self.positions.opened,
-            [LiquidityPoolRecord.of(self.pools[market]) for market in sorted(self.pools)],
-            [PositionRecord.of(position) for position in self.positions.by_number.values()],
+            opened=self.positions.opened,
+            pools=[LiquidityPoolRecord.of(pool) for _, pool in pools],
+            positions=[PositionRecord.of(one) for one in self.positions.by_number.values()],
+            baselines=cover.baselines,
+            waiting=[(number, *wait) for number, wait in cover.waiting.items()],
+            hidden_ms={market: pool.hidden_ms for market, pool in pools if pool.hidden_ms},
+            increased_ms=sorted(self.positions.increased_ms.items()),
+            covered=[PositionRecord.of(cover.parts[number]) for number in sorted(cover.parts)],
         )
 
     def restore(self, record: AmmRecord) -> None:
         accounts = self.context.accounts.by_index
         self.positions.opened = record.opened
+        self.positions.increased_ms = dict(record.increased_ms)
         for kept in record.pools:
             self._keep(self._empty_pool(kept.market, kept.fee_ppm))
         for stored in record.positions:
@@ -239,9 +240,15 @@ class Amm(Custodian):
         for kept in record.pools:
             pool = self.pools[kept.market]
             kept.restore(pool, accounts)
+            pool.hidden_ms = record.hidden_ms.get(kept.market, 0)
             for reward in kept.rewards:
                 self._rewards.insert(reward.restored(pool, accounts))
             for sponsor, units in pool.cover.items():
                 self.custody.add_cover(sponsor, pool.book.quote, units)
             if pool.book.is_closed:
                 self.on_close(pool)
+        self.cover.baselines = record.baselines
+        for number, *wait in record.waiting:
+            self.cover.waiting[number] = BaselineWait(*wait)
+        for part in record.covered:
+            self.cover.parts[part.number] = part.restored(self.pools[part.market], accounts)

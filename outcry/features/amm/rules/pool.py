@@ -32,9 +32,6 @@ class PoolListener(Protocol):
     def may_quote(self, pool: "Pool", side: BookSide) -> bool:
         """Whether the pool's next lot on this side may be offered in the book."""
 
-    def firm_key(self, side: BookSide) -> int | None:
-        """The key of a side's best offer that will not give way to an order which crosses it."""
-
 
 class Pool:
     """A market's `LiquidityPool`.
@@ -103,7 +100,7 @@ class Pool:
         return self._clearing[1]
 
     def hold_auction(self) -> None:
-        auctions.hold(self.context.engine, self, self.book, self._listener.firm_key)
+        auctions.hold(self.context.engine, self, self.book)
 
     def republish(self) -> None:
         bids, asks = self.book.bids, self.book.asks
@@ -173,8 +170,8 @@ class Pool:
     @property
     def reference_root(self) -> int:
         """The root of the oracle's price if both tokens have one, otherwise that of the mean."""
-        prices, base, quote = self.context.get(ReferencePrices), self.book.base, self.book.quote
-        if prices is None or not (prices.is_external(base) and prices.is_external(quote)):
+        prices, base, quote = self.context.the(ReferencePrices), self.book.base, self.book.quote
+        if not (prices.is_external(base) and prices.is_external(quote)):
             return root_at(self.mean_tick)
         return root_of(prices.convert(Q96, base, quote), Q96)
 
@@ -184,11 +181,11 @@ class Pool:
     def clock_ms(self) -> int:
         """The time by which the mean is weighted.
 
-        With `ReferencePrices` it stands still while the next lot is too many steps away to be
-        quoted, because no arbitrage could correct the price then.
+        It stands still while the next lot is too many steps away to be quoted, because no arbitrage
+        could correct the price then.
         """
         steps = max(quoter.first.walk.end.steps for quoter in self._quoters.values())
-        is_hidden = steps >= STEPS_MAX and self.context.get(ReferencePrices) is not None
+        is_hidden = steps >= STEPS_MAX
         return (self.accrued_ms if is_hidden else self.context.time_ms) - self.hidden_ms
 
     def growth(self) -> list[int]:

@@ -69,13 +69,6 @@ class Positions:
         last = ((place, one[place][1]) for one in rankings for place in range(len(one))[-excess:])
         return sorted(last)[-excess:]
 
-    def separate_later_tokens(self) -> None:
-        """Apply `SeparateLaterTokens` from now on, also to the positions that are open."""
-        self._custody.separates_later_tokens = True
-        ranks, self._ranks = self._ranks, []
-        for size, number in ranks:
-            self._ranking(self.by_number[number].pool).append((size, number))
-
     def _ranking(self, pool: Pool) -> _Ranking:
         """The ranking in which the positions of a pool compete for room."""
         later = frozenset(filter(self._custody.is_separate, (pool.book.base, pool.book.quote)))
@@ -104,7 +97,7 @@ class Positions:
             mean_tick = pool.mean_tick if pool.positions else None
             check_cover(action, deposit.move.end.tick, mean_tick, sum(pool.cover.values()))
             lots = deposit.principal[BASE] // pool.book.lot_units
-            if self._cover.needs_baselines and lots < terms.COVER_LOTS_MIN:
+            if lots < terms.COVER_LOTS_MIN:
                 raise CoverRefused(
                     f"cover needs a deposit of {terms.COVER_LOTS_MIN} lots; add more"
                 )

@@ -17,21 +17,18 @@ from outcry.primitives.liquidity.lots import NO_KEY
 
 
 class QuoteGuard:
-    """Decides which sides of pools are quoted. Until it `is_active`, all are.
+    """Decides which sides of pools are quoted.
 
     After each block its decisions follow from the books and curves alone, so it stores nothing.
     """
 
     def __init__(self, context: ExchangeContext) -> None:
-        self.is_active = False
         self.fund_exit = ""  # the name of the action that leaves a fund; set by its feature
         self._engine, self._pauses = context.engine, context.the(Pauses)
         self._crossing: dict[int, Pool] = {}  # by market
 
     def allows(self, pool: Pool, side: BookSide) -> bool:
         """Whether a pool may quote on this side of its book now."""
-        if not self.is_active:
-            return True
         if self._is_locked(pool):
             return False
         if pool.crossed_order(side) is None:
@@ -75,7 +72,7 @@ class QuoteGuard:
 
     def audit(self, pool: Pool) -> None:
         """Check that a pool's quotes cross no resting order. Errors: `StateCorrupt`."""
-        for side in (pool.book.bids, pool.book.asks) if self.is_active else ():
+        for side in pool.book.bids, pool.book.asks:
             if side.pool_key != NO_KEY and pool.crossed_order(side) is not None:
                 raise StateCorrupt(f"the pool of {pool.book.symbol} crosses its book")
 

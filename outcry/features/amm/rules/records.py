@@ -1,7 +1,7 @@
 """The stored state of the pools. Integers that can exceed 64 bits are signed big-endian bytes."""
 
 from collections.abc import Iterable, Sequence
-from typing import Self
+from typing import Final, Self
 
 from outcry.exchange.money.accounts import Account
 from outcry.features.amm.rules.claims import Position, Reward
@@ -9,6 +9,7 @@ from outcry.features.amm.rules.mean import MeanTick
 from outcry.features.amm.rules.pool import Pool
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.liquidity.curve import Point
+from outcry.primitives.sections import Form, joined
 
 
 def _pack(number: int) -> bytes:
@@ -152,8 +153,22 @@ class LiquidityPoolRecord(Record):
 
 
 class AmmRecord(Record):
-    """The stored state of `Amm`: pools by ascending market, positions by ascending number."""
+    """The stored state of `Amm`: pools by ascending market, positions by ascending number.
+
+    `hidden_ms` is by market, and the other times and `baselines` by the position's number.
+    `covered` has the parts of resized positions that are still covered.
+    """
 
     opened: Unsigned
     pools: list[LiquidityPoolRecord]
     positions: list[PositionRecord]
+    baselines: dict[Unsigned, tuple[int, int]]
+    waiting: list[tuple[Unsigned, int, int]]
+    hidden_ms: dict[Unsigned, Unsigned]
+    increased_ms: list[tuple[Unsigned, Unsigned]]
+    covered: list[PositionRecord]
+
+
+AMM: Final = Form(
+    "amm", 2, AmmRecord, older={1: joined(AmmRecord, "amm", "cover_baselines", "position_resizing")}
+)

@@ -13,19 +13,9 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.features.amm.rules.claims import Position
 from outcry.features.amm.rules.deposits import check_size, plan_deposit
 from outcry.features.amm.rules.feature import Amm
-from outcry.features.amm.rules.records import PositionRecord
 from outcry.features.amm.types.actions import AddLiquidity, DecreaseLiquidity, IncreaseLiquidity
 from outcry.features.amm.types.errors import RangeOrderFixed, UnknownPosition
-from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.liquidity.arithmetic import PPM
-from outcry.primitives.sections import Form
-
-
-class PositionResizingRecord(Record):
-    """The stored times of positions' last increases by number, and their covered parts."""
-
-    increased_ms: list[tuple[Unsigned, Unsigned]]
-    covered: list[PositionRecord]
 
 
 class PositionResizing(Feature):
@@ -34,7 +24,6 @@ class PositionResizing(Feature):
     actions = (IncreaseLiquidity, DecreaseLiquidity)
     exits = (DecreaseLiquidity,)
     needs = ("amm",)
-    form = Form("position_resizing", 1, PositionResizingRecord)
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
@@ -71,16 +60,3 @@ class PositionResizing(Feature):
         base, quote = replace(position, liquidity=kept).principal()
         check_size(self.context, (book.base, base), (book.quote, quote))
         self._amm.positions.decrease(position, kept, source)
-
-    def record(self) -> PositionResizingRecord:
-        parts = self._amm.cover.parts
-        return PositionResizingRecord(
-            sorted(self._amm.positions.increased_ms.items()),
-            [PositionRecord.of(parts[number]) for number in sorted(parts)],
-        )
-
-    def restore(self, record: PositionResizingRecord) -> None:
-        amm, accounts = self._amm, self.context.accounts.by_index
-        amm.positions.increased_ms = dict(record.increased_ms)
-        for part in record.covered:
-            amm.cover.parts[part.number] = part.restored(amm.pools[part.market], accounts)

@@ -15,8 +15,8 @@ class PoolHoldings(HoldingSource):
     """Positions with their uncollected earnings, and a sponsor's rewards and cover."""
 
     def holdings(self, exchange: Exchange, address: bytes) -> Iterator[Holding]:
-        amm, account = exchange.context.get(Amm), exchange.accounts.get(address)
-        if amm is None or account is None:
+        amm, account = exchange.context.the(Amm), exchange.accounts.get(address)
+        if account is None:
             return
         for claim in amm.custody.claims(account):
             market = claim.pool.book.symbol

@@ -60,8 +60,7 @@ class LiquiditySource(LedgerSource):
     def unrealised(
         self, reading: LedgerReading, exchange: Exchange, account: Account, held: Sequence[Holding]
     ) -> Iterator[Holding]:
-        amm = exchange.context.get(Amm)
-        positions = () if amm is None else amm.custody.positions(account)
+        positions = exchange.context.the(Amm).custody.positions(account)
         costs = [_booked(reading, it.pool.book.market, it.number, it.deposit) for it in positions]
         return chain((one for one in held if one.place == _PLACE), *costs)
 

@@ -5,13 +5,11 @@ from typing import Final
 
 from outcry.answers.parameters import AccountQuery
 from outcry.answers.queries import Nothing
-from outcry.exchange import Exchange
 from outcry.features.amm.rules import Amm
 from outcry.features.amm.service import views
 from outcry.features.amm.service.statistics import locked_units, read_activity
 from outcry.features.amm.service.tables import ENTRIES_OF_ACCOUNT
 from outcry.features.amm.types import queries, responses
-from outcry.features.amm.types.errors import NoLiquidityPool
 from outcry.features.amm.types.queries import DepthsQuery, LiquidityHistoryQuery, LiquidityPoolQuery
 from outcry.node.api.route import Call, Route
 from outcry.node.api.routes.markets import market_id
@@ -20,26 +18,12 @@ from outcry.node.api.texts import unhexed
 SHOWN_REWARDS_MAX: Final = 1_000  # of one sponsor; further ones are listed only with their pools
 
 
-def _amm(exchange: Exchange) -> Amm:
-    """Return the exchange's AMM feature.
-
-    Errors: `NoLiquidityPool` before protocol version 7.
-    """
-    amm = exchange.context.get(Amm)
-    if amm is None:
-        raise NoLiquidityPool(
-            "pools and conversions need version 7 of the protocol; see when it starts: "
-            "outcry status"
-        )
-    return amm
-
-
 async def list_liquidity_pools(call: Call[Nothing, Nothing]) -> responses.LiquidityPools:
     """All pools, also those that were never used."""
     exchange = call.node.exchange
-    amm, books = exchange.context.get(Amm), filter(views.has_pool, exchange.engine.books)
+    amm, books = exchange.context.the(Amm), filter(views.has_pool, exchange.engine.books)
     async with call.services.allowance.computing_depth(call.client):
-        pools = [] if amm is None else [views.pool_view(amm.pool(book.market)) for book in books]
+        pools = [views.pool_view(amm.pool(book.market)) for book in books]
     return responses.LiquidityPools(exchange.height, pools)
 
 
@@ -50,13 +34,12 @@ async def read_liquidity_pool(
     exchange = call.node.exchange
     market = market_id(exchange, call.parameters.symbol)
     async with call.services.allowance.computing_depth(call.client):
-        return views.pool_detail(_amm(exchange).pool(market), exchange.height)
+        return views.pool_detail(exchange.context.the(Amm).pool(market), exchange.height)
 
 
 async def list_pool_statistics(call: Call[Nothing, Nothing]) -> responses.PoolStatisticsList:
     """The statistics of the pools that have positions."""
-    amm, time_ms = call.node.exchange.context.get(Amm), call.node.time_ms()
-    pools = {} if amm is None else amm.pools
+    pools, time_ms = call.node.exchange.context.the(Amm).pools, call.node.time_ms()
     activity = await read_activity(call, pools)
     async with call.services.allowance.computing_depth(call.client):
         rows = [
@@ -71,7 +54,7 @@ async def list_depths(call: Call[DepthsQuery, Nothing]) -> responses.MarketDepth
     """The depths of several markets after one block. Errors: `UnknownMarket`, `NoLiquidityPool`."""
     exchange, markets = call.node.exchange, set(map(int, call.parameters.markets.split(",")))
     markets.difference_update(exchange.context.restricted)  # most could not take such a route
-    pools = _amm(exchange).pools
+    pools = exchange.context.the(Amm).pools
     async with call.services.allowance.computing_depth(call.client):
         depths = [
             views.depth_view(book, pools.get(book.market))
@@ -84,9 +67,9 @@ async def list_depths(call: Call[DepthsQuery, Nothing]) -> responses.MarketDepth
 async def read_liquidity(call: Call[AccountQuery, Nothing]) -> responses.AccountLiquidity:
     """What an account has in pools. An unknown account has nothing; that is no error."""
     exchange, time_ms = call.node.exchange, call.node.time_ms()
-    amm = exchange.context.get(Amm)
+    amm = exchange.context.the(Amm)
     account = exchange.accounts.get(unhexed(call.parameters.address))
-    if amm is None or account is None:
+    if account is None:
         return responses.AccountLiquidity(exchange.height, time_ms, [], [], [])
     pools = (amm.pools[market] for market in sorted(amm.pools))
     rewards = [one for pool in pools for one in pool.rewards if one.account is account]

@@ -18,11 +18,9 @@ _SPONSORED = 0  # in place of a position's number
 _PAYMENTS = ("forfeit", "move", "shares", "ticket_fee")  # entries that concern no own position
 
 
-def pool_holdings(exchange: Exchange, address: bytes) -> PastReader | None:
-    """Copy what an account has in pools now; None before their version of the protocol."""
-    amm, account = exchange.context.get(Amm), exchange.accounts.known(address)
-    if amm is None:
-        return None
+def pool_holdings(exchange: Exchange, address: bytes) -> PastReader:
+    """Copy what an account has in pools now."""
+    amm, account = exchange.context.the(Amm), exchange.accounts.known(address)
     held: defaultdict[int, Amounts] = defaultdict(Amounts)
     for token, units in amm.holdings(account).items():
         held[_SPONSORED][token] = units

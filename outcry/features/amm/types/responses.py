@@ -61,7 +61,7 @@ class LiquidityPoolView(msgspec.Struct, frozen=True):
 
 
 class LiquidityPools(msgspec.Struct, frozen=True):
-    """The pools of all open, continuous spot markets; none before version 7 of the protocol."""
+    """The pools of all open, continuous spot markets."""
 
     height: Number
     pools: list[LiquidityPoolView]

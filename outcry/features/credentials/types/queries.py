@@ -22,7 +22,7 @@ class IssuerView(msgspec.Struct, frozen=True):
 
 
 class IssuersView(msgspec.Struct, frozen=True):
-    """All admitted issuers, oldest first. Credentials are available with staking and version 7."""
+    """All admitted issuers, oldest first. Credentials need a network with staking."""
 
     issuers: list[IssuerView]
     is_available: bool

@@ -11,7 +11,6 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.service_prices import DOLLAR
-from outcry.features.crosschain.rules.limits import LockLimits
 from outcry.features.crosschain.rules.locks import CLOSED_KEPT_MS, Locks
 from outcry.features.crosschain.types.actions import (
     LockStep,
@@ -140,7 +139,7 @@ class Crosschain(StakedFeature):
         """
         context, table, advice = self.context, self._locks.table, LockTermsRefused.advice
         context.check_token(terms.token)
-        if (rollups := context.get(OverdueRollups)) is not None and rollups.is_any_overdue():
+        if context.the(OverdueRollups).is_any_overdue():
             raise LocksSuspended(
                 f"no lock opens while a rollup block is overdue; {LocksSuspended.advice}"
             )
@@ -162,8 +161,7 @@ class Crosschain(StakedFeature):
             raise LockAboveCap(
                 f"a trader can have {OPEN_LOCKS_ITEMS_MAX} open locks; run outcry crosschain resume"
             )
-        if limits := context.get(LockLimits):
-            limits.check(terms, table.leaving[solver, terms.token])
+        self._locks.payouts.check(terms, table.leaving[solver, terms.token])
 
     def _is_proven(self, action: OpenLock) -> bool:
         """Whether each side has its own share. Errors: ValueError if the points cancel."""

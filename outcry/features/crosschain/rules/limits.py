@@ -10,33 +10,25 @@ from collections import Counter
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.outflow import OutflowLimits
-from outcry.exchange.staked_feature import StakedFeature
 from outcry.features.crosschain.types.errors import LockAboveLimit
 from outcry.features.crosschain.types.terms import LockTerms
-from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Record, Unsigned
-from outcry.primitives.sections import Form
+from outcry.primitives.codec import AMOUNT_MAX
 
 
-class LockLimitsRecord(Record):
-    """The stored state of `LockLimits`: by solver and token, the net units `taken` on `day`."""
+class PayoutLimit:
+    """Keeps a solver's net withdrawals of a day within the room of their token.
 
-    day: Unsigned
-    taken: list[tuple[tuple[Bytes20, Unsigned], Unsigned]]
-
-
-class LockLimits(StakedFeature):
-    """The rule that a solver's net withdrawals of a day fit into the room of their token."""
-
-    form = Form("lock_limits", 1, LockLimitsRecord)
+    `taken` has the net units of `day`, by solver and token.
+    """
 
     def __init__(self, context: ExchangeContext) -> None:
-        super().__init__(context)
-        self._day = 0
-        self._taken: Counter[tuple[bytes, int]] = Counter()
+        self._context = context
+        self.day = 0
+        self.taken: Counter[tuple[bytes, int]] = Counter()
 
     def check(self, terms: LockTerms, open_units: int) -> None:
         """Check a new lock besides the solver's open withdrawals. Errors: `LockAboveLimit`."""
-        limit = self.context.the(OutflowLimits).limit(terms.token)
+        limit = self._context.the(OutflowLimits).limit(terms.token)
         if limit is None or terms.direction == "deposit":
             return
         used = open_units + self._taken_today()[terms.solver, terms.token]
@@ -49,16 +41,10 @@ class LockLimits(StakedFeature):
 
     def note_taken(self, terms: LockTerms) -> None:
         """Count a lock that its payer has taken. A deposit offsets today's withdrawals."""
-        self._taken, self._day = self._taken_today(), self.context.time_ms // DAY_MS
+        self.taken, self.day = self._taken_today(), self._context.time_ms // DAY_MS
         key = terms.solver, terms.token
         units = -terms.units if terms.direction == "deposit" else terms.units
-        self._taken[key] = max(0, min(self._taken[key] + units, AMOUNT_MAX))
+        self.taken[key] = max(0, min(self.taken[key] + units, AMOUNT_MAX))
 
     def _taken_today(self) -> Counter[tuple[bytes, int]]:
-        return self._taken if self._day == self.context.time_ms // DAY_MS else Counter()
-
-    def record(self) -> LockLimitsRecord:
-        return LockLimitsRecord(self._day, list(self._taken.items()))
-
-    def restore(self, record: LockLimitsRecord) -> None:
-        self._day, self._taken = record.day, Counter(dict(record.taken))
+        return self.taken if self.day == self._context.time_ms // DAY_MS else Counter()

@@ -4,9 +4,9 @@ It is apart from `Crosschain`, so that takes go on while that is paused.
 """
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
-from typing import Final
+from typing import Any, Final
 
 from msgspec.structs import replace
 
@@ -21,7 +21,7 @@ from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.faults import AccountBound, ActionFault, StateCorrupt
-from outcry.features.crosschain.rules.limits import LockLimits
+from outcry.features.crosschain.rules.limits import PayoutLimit
 from outcry.features.crosschain.rules.solvers import Solvers, SwapOutcome
 from outcry.features.crosschain.rules.table import LockTable
 from outcry.features.crosschain.types.actions import TakeLock
@@ -29,21 +29,29 @@ from outcry.features.crosschain.types.errors import LockStepRefused, OutOfTurn, 
 from outcry.features.crosschain.types.events import LockChanged
 from outcry.features.crosschain.types.locks import COUNTER, LockStatus, SolverRecord, SwapLock
 from outcry.features.crosschain.types.quotes import QuoteSheet
-from outcry.primitives.codec import Record, Unsigned
-from outcry.primitives.sections import Form
+from outcry.primitives.codec import Bytes20, Record, Unsigned
+from outcry.primitives.sections import Form, Section, decode, encode
 
 SHARE_KEPT_MS: Final = 90 * 86_400_000  # after a take; then only nodes' indexes have the lock
 CLOSED_KEPT_MS: Final = 3_600_000  # longer than terms are valid, so that none open a second lock
 
 
 class LocksRecord(Record):
-    """The stored state of `Locks`."""
+    """The stored state of `Locks`. `day` and `taken` are those of the `PayoutLimit`."""
 
     clock_ms: Unsigned
-    wanted_rollup: Unsigned
     slots: list[SwapLock | None]
     solvers: list[SolverRecord]
     sheets: list[QuoteSheet]
+    day: Unsigned
+    taken: list[tuple[tuple[Bytes20, Unsigned], Unsigned]]
+
+
+def _with_payouts(sections: Mapping[str, Section]) -> LocksRecord:
+    """Read the first form, which names a past rollup block and keeps the payouts apart."""
+    clock_ms, _rollup, *rest = decode(sections["locks"].data, list[Any])
+    payouts = decode(sections["lock_limits"].data, list[Any])
+    return decode(encode([clock_ms, *rest, *payouts]), LocksRecord)
 
 
 class Locks(StakedFeature, Custodian):
@@ -53,14 +61,14 @@ class Locks(StakedFeature, Custodian):
     """
 
     actions = coupled = (TakeLock,)
-    form = Form("locks", 1, LocksRecord)
+    form = Form("locks", 2, LocksRecord, older={1: _with_payouts})
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
         self.table = LockTable(context.network, [])
         self.solvers = Solvers(context, self.reserve)
         self.clock_ms = 0
-        self._wanted_rollup = 0
+        self.payouts = PayoutLimit(context)
         self._reserved: Counter[tuple[Account, int]] = Counter()
         self._disproved: set[bytes] = set()  # this block's transactions with a wrong proof
         context.the(Rollups).ask(self)
@@ -139,13 +147,11 @@ class Locks(StakedFeature, Custodian):
         """Store a lock's new state. Effects: `LockChanged` for both sides."""
         context, is_confirmed = self.context, lock.decision == "confirmed"
         self.table.put(lock)
-        changes_leaf = change in ("confirmed", "taken_back" if is_confirmed else "taken")
-        if changes_leaf and context.get(LocksAwaitRollups) is None:
-            self._wanted_rollup = context.the(Rollups).number + 1
-        if changes_leaf and (light := context.get(LightRollups)):
+        if change in ("confirmed", "taken_back" if is_confirmed else "taken"):
             owner, payer = map(context.accounts.known, (lock.terms.owner, lock.terms.payer))
             sides = (payer, owner) if change == "taken_back" else (owner, payer)
-            light.unpublished.add_payment(*sides, lock.terms.token, lock.terms.units)
+            unpublished = context.the(LightRollups).unpublished
+            unpublished.add_payment(*sides, lock.terms.token, lock.terms.units)
         for address in lock.terms.owner, lock.terms.payer:
             context.touched.add(context.accounts.known(address))
             fields = lock.id, change, lock.share or b"", penalty
@@ -166,8 +172,7 @@ class Locks(StakedFeature, Custodian):
         if lock.status == "taken":
             owner, payer = map(context.accounts.known, (terms.owner, terms.payer))
             context.the(Transfers).move(owner, payer, terms.token, terms.units, source)
-            if limits := context.get(LockLimits):
-                limits.note_taken(terms)
+            self.payouts.note_taken(terms)
         solvers.count(lock, outcome)
         if penalty:
             solvers.penalize(lock, penalty, source)
@@ -185,7 +190,8 @@ class Locks(StakedFeature, Custodian):
         return ()
 
     def wants_rollup(self) -> bool:
-        return self._wanted_rollup > self.context.the(Rollups).number
+        """A lock asks for no rollup block: its fee is far less than the gas for one."""
+        return False
 
     def check_unbound(self, account: Account) -> None:
         if self.table.open[account.address] or self.table.bound[account.address]:
@@ -237,19 +243,16 @@ class Locks(StakedFeature, Custodian):
         records, sheets = list(self.solvers.records.values()), list(self.solvers.sheets.values())
         if not records:
             return None
-        slots = list(self.table.slots)
-        return LocksRecord(self.clock_ms, self._wanted_rollup, slots, records, sheets)
+        slots, taken = list(self.table.slots), list(self.payouts.taken.items())
+        return LocksRecord(self.clock_ms, slots, records, sheets, self.payouts.day, taken)
 
     def restore(self, record: LocksRecord) -> None:
-        self.clock_ms, self._wanted_rollup = record.clock_ms, record.wanted_rollup
+        self.clock_ms = record.clock_ms
+        self.payouts.day, self.payouts.taken = record.day, Counter(dict(record.taken))
         self.table = LockTable(self.context.network, record.slots)
         self.solvers.records = {one.address: one for one in record.solvers}
         self.solvers.sheets = {one.solver: one for one in record.sheets}
         self._reserved = self._count_reserved()
-
-
-class LocksAwaitRollups(StakedFeature):
-    """The rule that a lock asks for no rollup block: its fee is far less than the gas for one."""
 
 
 def _outcome(lock: SwapLock) -> SwapOutcome:

@@ -1,7 +1,12 @@
 """The feature that keeps all funds, reinvests their earnings, and names them to the vault."""
 
+from collections.abc import Mapping
+
+from msgspec.structs import replace
+
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
+from outcry.exchange.money.daily_limits import Day
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.faults import ActionFault
@@ -14,7 +19,7 @@ from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.evm.pool_commitment import LaterToken
 from outcry.primitives.liquidity.lots import FINE
 from outcry.primitives.notes.entries import FundOpening
-from outcry.primitives.sections import Form
+from outcry.primitives.sections import Form, Section, decode
 
 
 class FundRecord(Record):
@@ -23,6 +28,7 @@ class FundRecord(Record):
     opening: FundOpening
     shares: Unsigned
     idle: list[tuple[Unsigned, Unsigned]]
+    day: Day | None = None
 
 
 class FundsRecord(Record):
@@ -30,6 +36,14 @@ class FundsRecord(Record):
 
     funds: list[FundRecord]
     published: list[tuple[LaterToken, Unsigned]]
+
+
+def _with_days(sections: Mapping[str, Section]) -> FundsRecord:
+    """Read the first form, beside which the days of the funds' limits have their own section."""
+    record = decode(sections["funds"].data, FundsRecord)
+    days = dict(decode(sections["fund_limits"].data, tuple[list[tuple[int, Day]]])[0])
+    funds = [replace(one, day=days.get(one.opening.fund)) for one in record.funds]
+    return replace(record, funds=funds)
 
 
 class FundFeature(Feature):
@@ -48,7 +62,7 @@ class Funds(FundFeature):
     """All funds `by_id`, ascending. A fund never ends."""
 
     needs = ("amm",)
-    form = Form("funds", 1, FundsRecord)
+    form = Form("funds", 2, FundsRecord, older={1: _with_days})
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
@@ -85,7 +99,12 @@ class Funds(FundFeature):
 
     def record(self) -> FundsRecord:
         funds = [
-            FundRecord(fund.opening, fund.shares, [divmod(idle, FINE) for idle in fund.idle])
+            FundRecord(
+                fund.opening,
+                fund.shares,
+                [divmod(idle, FINE) for idle in fund.idle],
+                fund.redemptions.day,
+            )
             for fund in self.by_id.values()
         ]
         return FundsRecord(funds, self.context.the(Rollups).shares)
@@ -95,4 +114,5 @@ class Funds(FundFeature):
             fund = self.by_id[stored.opening.fund] = Fund(self.context, stored.opening)
             base, quote = (whole * FINE + rest for whole, rest in stored.idle)
             fund.shares, fund.idle = stored.shares, (base, quote)
+            fund.redemptions.day = stored.day
         self.context.the(Rollups).name_shares(record.published)

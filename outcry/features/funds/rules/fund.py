@@ -10,7 +10,6 @@ share could make all later shares consist of money that earns nothing.
 from contextlib import suppress
 
 from outcry.exchange.context import ExchangeContext
-from outcry.exchange.feature import Feature
 from outcry.exchange.money.daily_limits import Limit
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.pauses import Pauses
@@ -19,7 +18,7 @@ from outcry.exchange.types.faults import ActionFault, StateCorrupt
 from outcry.features.amm.rules import Amm
 from outcry.features.amm.rules.claims import Position
 from outcry.features.amm.rules.deposits import check_addition, check_size
-from outcry.features.funds.rules.limits import FundLimits
+from outcry.features.funds.rules.limits import RedemptionLimit
 from outcry.features.funds.types.actions import RedeemShares
 from outcry.features.funds.types.assets import FundAssets, Pair
 from outcry.features.funds.types.errors import (
@@ -43,13 +42,6 @@ from outcry.primitives.liquidity.lots import FINE
 from outcry.primitives.notes.entries import FundOpening
 
 
-class RedeemableShares(Feature):
-    """The rule that funds issue no shares while redemptions are paused for everybody.
-
-    A buyer could not leave, and the first share of a fund would stop its pool from quoting.
-    """
-
-
 class Fund:
     """The fund of an `opening`, with its `shares`, and its `idle` earnings in 2^-32 units."""
 
@@ -59,6 +51,7 @@ class Fund:
         self.account = context.accounts.open(fund_address(opening.factory, opening.fund))
         self.shares = 0
         self.idle: Pair = 0, 0
+        self.redemptions = RedemptionLimit(context, opening)
         self._context, self._amm = context, context.the(Amm)
         self._range = opening.lower, opening.upper
 
@@ -84,20 +77,22 @@ class Fund:
 
     def limit(self) -> Limit | None:
         """Today's limit on redemptions, in shares; None if all may be redeemed."""
-        limits = self._context.get(FundLimits)
-        return None if limits is None else limits.limit(self.opening, self.assets())
+        return self.redemptions.limit(self.assets())
 
     # ---- checks -------------------------------------------------------------------------------
 
     def check_purchase(self, shares: int, buyers: int = 1) -> Pair:
         """The cost for each of some buyers, if the fund can issue `shares` to each now.
 
+        It issues none while redemptions are paused for everybody: a buyer could not leave, and the
+        first share of a fund would stop its pool from quoting.
+
         Errors: `SharesNotStandard`, `UnknownMarket`, `FundUnavailable`, `DepositTooSmall`, and
             those of `check_addition`.
         """
         check_standard(shares)
         context = self._context
-        if context.get(RedeemableShares) and context.the(Pauses).of(RedeemShares.__name__):
+        if context.the(Pauses).of(RedeemShares.__name__):
             raise FundUnavailable("redemptions are paused; buy shares after the pause has ended")
         pool, assets = self._amm.pool(self.opening.market), self.assets()
         if not pool.positions:
@@ -134,7 +129,7 @@ class Fund:
     def issue(self, shares: int, buyers: int, source: bytes) -> None:
         """Receive the cost of `shares` from each buyer. Effects: `SharesTraded`."""
         assets = self._collect(source)
-        self._note_trade(assets, shares * buyers)
+        self.redemptions.note_trade(assets, shares * buyers)
         added, (base, quote) = assets.bought(shares * buyers), assets.cost(shares)
         self._receive(shares, buyers, (base * buyers, quote * buyers), source)
         self._change(added.liquidity, *added.idle, source)
@@ -142,7 +137,7 @@ class Fund:
     def redeem(self, shares: int, source: bytes) -> Pair:
         """Give up the proceeds of shares, for the caller to pay. Effects: `SharesTraded`."""
         assets = self._collect(source)
-        self._note_trade(assets, -shares)
+        self.redemptions.note_trade(assets, -shares)
         taken, (base, quote) = assets.redeemed(shares), assets.proceeds(shares)
         self._change(-taken.liquidity, -taken.idle[BASE], -taken.idle[QUOTE], source)
         self._receive(-shares, 1, (-base, -quote), source)
@@ -178,10 +173,6 @@ class Fund:
         if self.position is not None:
             self._amm.positions.collect(self.position, source)
         return assets
-
-    def _note_trade(self, assets: FundAssets, shares: int) -> None:
-        if limits := self._context.get(FundLimits):
-            limits.note_trade(self.opening, assets, shares)
 
     def _receive(self, shares: int, count: int, units: Pair, source: bytes) -> None:
         self.shares += shares * count

@@ -4,7 +4,8 @@ A block tries one queue, and queues take turns. So tickets that never make a bat
 """
 
 from collections import Counter, OrderedDict
-from typing import Final
+from collections.abc import Mapping
+from typing import Any, Final
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER
@@ -13,7 +14,6 @@ from outcry.exchange.money.fees import Fees
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.events import NO_SOURCE
 from outcry.exchange.types.faults import ActionFault
-from outcry.features.amm.rules.deposits import size_of
 from outcry.features.funds.rules.feature import FundFeature, Funds
 from outcry.features.funds.rules.fund import Fund
 from outcry.features.funds.rules.tickets import (
@@ -30,9 +30,9 @@ from outcry.features.funds.types.assets import Pair
 from outcry.features.funds.types.errors import TicketRefused, UnknownTicket
 from outcry.features.funds.types.events import TicketEnded, TicketFilled, TicketOpened
 from outcry.features.notes.rules.feature import Notes, check_scalars
-from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Bytes32, Record, Unsigned
+from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.notes.entries import Shielding
-from outcry.primitives.sections import Form
+from outcry.primitives.sections import Form, Section, decode, encode
 
 EXPIRIES_PER_BLOCK_MAX: Final = 200  # more tickets end with the next blocks
 FILLED_ITEMS_MAX: Final = 10_000  # tickets that are remembered, so that a repetition is refused
@@ -51,11 +51,11 @@ class FundQueuesRecord(Record):
     filled: list[tuple[Bytes20, Bytes32]]
 
 
-class FirmTickets(FundFeature):
-    """The rule that no ticket displaces another, since it could be cancelled at once for nothing.
-
-    Instead each queue has room for a full batch, however many tickets wait in other queues.
-    """
+def _without_sizes(sections: Mapping[str, Section]) -> FundQueuesRecord:
+    """Read the first form, in which each ticket has a size before its time."""
+    opened, tickets, *rest = decode(sections["fund_queues"].data, list[Any])
+    tickets = [[*fields, since_ms] for *fields, _size, since_ms in tickets]
+    return decode(encode([opened, tickets, *rest]), FundQueuesRecord)
 
 
 class FundQueues(FundFeature):
@@ -63,7 +63,7 @@ class FundQueues(FundFeature):
 
     actions = (JoinQueue,)
     needs = ("notes", "amm", "fund_trades", "treasury")
-    form = Form("fund_queues", 1, FundQueuesRecord)
+    form = Form("fund_queues", 2, FundQueuesRecord, older={1: _without_sizes})
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
@@ -94,7 +94,7 @@ class FundQueues(FundFeature):
 
         From: an envelope of the account with the scopes TRANSFER and WITHDRAW.
         Checks: it could buy its shares now; the owner has no other in the queue.
-        Effects: those of `_make_room`; `TicketOpened`.
+        Effects: `TicketOpened`.
         Errors: `UnknownFund`, `NotAScalar`, `InsufficientFunds`, `CostAboveBound`, `TicketRefused`,
             and those of `Fund.check_purchase`; then nothing changed.
         """
@@ -104,11 +104,10 @@ class FundQueues(FundFeature):
             context.money.check_free(account, token, units, "the ticket")
         cost = fund.check_purchase(action.shares)
         fund.check_offer(cost, (action.base, action.quote))
-        size = min(size_of(context, *zip(fund.tokens, cost, strict=True)), AMOUNT_MAX)
         holder = account.address, account.owner.address
-        ticket = QueueTicket(self._opened + 1, *holder, action, size, context.time_ms)
+        ticket = QueueTicket(self._opened + 1, *holder, action, context.time_ms)
         self._check_owner(ticket)
-        self._make_room(ticket)
+        self._check_room(ticket.queue)
         self._opened += 1
         self._keep(ticket)
         for token, units in self.reservation(action):
@@ -127,18 +126,15 @@ class FundQueues(FundFeature):
         if (ticket.account, ticket.terms.address) in self._filled:
             raise TicketRefused("this ticket has already been filled; look at outcry fund holdings")
 
-    def _make_room(self, ticket: QueueTicket) -> None:
-        """Check that a ticket has room; without `FirmTickets`, the smallest of too many ends.
+    def _check_room(self, queue: QueueId) -> None:
+        """Check that a queue has room, as it always has for a full batch. Errors: `TicketRefused`.
 
-        Errors: `TicketRefused`.
+        No ticket displaces another, since it could be cancelled at once for nothing.
         """
-        if len(self.tickets.by_number) < terms.TICKETS_MAX:
-            return
-        if self.context.get(FirmTickets) is None:
-            if ticket.size <= (smallest := self.tickets.smallest()).size:
-                raise TicketRefused(f"{terms.TICKETS_MAX} tickets wait, and none is smaller")
-            self._end(smallest, "displaced", NO_SOURCE)
-        elif len(self.tickets.by_queue.get(ticket.queue, ())) >= terms.BATCH_TICKETS_MAX:
+        if (
+            len(self.tickets.by_number) >= terms.TICKETS_MAX
+            and len(self.tickets.by_queue.get(queue, ())) >= terms.BATCH_TICKETS_MAX
+        ):
             raise TicketRefused("this queue is full; try again after its next batch")
 
     def reservation(self, action: JoinQueue) -> list[tuple[int, int]]:

@@ -1,6 +1,5 @@
 """The tickets of all queues, and which of them make a batch."""
 
-from bisect import bisect_left, insort
 from collections import OrderedDict
 from collections.abc import Iterable
 from typing import Final, TypeAlias
@@ -17,13 +16,12 @@ QueueId: TypeAlias = tuple[int, int]
 
 
 class QueueTicket(Record):
-    """A place in a queue since block time `since_ms`; `size` is that of its cost at that time."""
+    """A place in a queue since block time `since_ms`."""
 
     number: Unsigned
     account: Bytes20
     owner: Bytes20
     terms: JoinQueue
-    size: Unsigned
     since_ms: Unsigned
 
     @property
@@ -47,29 +45,22 @@ class Tickets:
         self.by_number: OrderedDict[int, QueueTicket] = OrderedDict()
         self.by_queue: dict[QueueId, dict[bytes, QueueTicket]] = {}
         self.by_owner: dict[bytes, dict[QueueId, QueueTicket]] = {}
-        self._ranks: list[tuple[int, int]] = []  # the largest first, then the oldest
 
     def oldest(self) -> QueueTicket | None:
         """The ticket that expires next."""
         return next(iter(self.by_number.values()), None)
-
-    def smallest(self) -> QueueTicket:
-        """The ticket that a larger one would displace."""
-        return self.by_number[self._ranks[-1][1]]
 
     def add(self, ticket: QueueTicket) -> None:
         """Keep a ticket that is newer than all others."""
         self.by_number[ticket.number] = ticket
         self.by_queue.setdefault(ticket.queue, {})[ticket.owner] = ticket
         self.by_owner.setdefault(ticket.owner, {})[ticket.queue] = ticket
-        insort(self._ranks, (-ticket.size, ticket.number))
 
     def remove(self, ticket: QueueTicket) -> None:
         """Forget a ticket."""
         del self.by_number[ticket.number]
         del self.by_queue[ticket.queue][ticket.owner]
         del self.by_owner[ticket.owner][ticket.queue]
-        del self._ranks[bisect_left(self._ranks, (-ticket.size, ticket.number))]
         if not self.by_queue[ticket.queue]:
             del self.by_queue[ticket.queue]
         if not self.by_owner[ticket.owner]:

@@ -68,7 +68,7 @@ class TicketFilled(AccountEvent, tag=243):
 class TicketEnded(AccountEvent, tag=244):
     """A ticket has ended without shares, and its money is free.
 
-    `reason`: cancelled, expired, displaced (by a larger one), closed (its account).
+    `reason`: cancelled, expired, closed (its account); in stored history also displaced.
     """
 
     ticket: Unsigned

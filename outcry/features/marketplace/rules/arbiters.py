@@ -1,4 +1,8 @@
-"""The register of arbiters: their bonds, penalties, and the draw."""
+"""The register of arbiters: their bonds, penalties, and the draw.
+
+A bond counts only as far as it is older than the purchase, and unbonds slowly. Otherwise a party
+could post one just for its own draw.
+"""
 
 from bisect import bisect_left, bisect_right
 from collections import Counter
@@ -47,7 +51,7 @@ class ArbiterDraw:
 class Arbiters:
     """All arbiters `by_address`, those that are `active`, and the number of their open `cases`.
 
-    raises   from version 8 on, the last times at which each bond was raised, and from how much
+    raises   the last times at which each bond was raised, and from how much
     free_ms  when the bond of a retired one without cases becomes free, the earliest first
     """
 
@@ -94,7 +98,7 @@ class Arbiters:
         custody.check_bond(account, action.bond - arbiter.bond)
         if displaced is not None:
             self.retire(displaced, source)
-        if custody.has_safeguards and action.bond > arbiter.bond:
+        if action.bond > arbiter.bond:
             self._note_raise(arbiter)
         self.free_ms.pop(address, None)
         arbiter.fee_ppm, arbiter.languages = action.fee_ppm, action.languages
@@ -114,13 +118,9 @@ class Arbiters:
         custody, address = self._custody, arbiter.address
         arbiter.is_active = False
         self.active.pop(address, None)
-        if self.cases[address]:
-            self._set_bond(arbiter, arbiter.bond, source)
-        elif custody.has_safeguards:
+        if not self.cases[address]:
             self.free_ms[address] = custody.context.time_ms + UNBONDING_MS
-            self._set_bond(arbiter, arbiter.bond, source)
-        else:
-            self._set_bond(self.by_address.pop(address), 0, source)
+        self._set_bond(arbiter, arbiter.bond, source)
 
     def tidy(self, address: bytes, source: bytes) -> None:
         """Let a retired arbiter unbond if its last case has ended."""

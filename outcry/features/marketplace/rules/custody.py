@@ -41,7 +41,6 @@ class ShopCustody:
         self.context = context
         self.leases, self.pricing = context.the(Leases), context.the(Pricing)
         self.account = context.accounts.open(escrow_address(context.network))
-        self.has_safeguards = False  # see `ShopSafeguards`
         self.stake_token = staking.token
         self.listing_bond = ceil_div(staking.stake_min, LISTING_BONDS_PER_STAKE)
         self.arbiter_bond_min = ceil_div(staking.stake_min, ARBITER_BONDS_PER_STAKE)

@@ -50,7 +50,7 @@ class Escrows:
         """The steps that a role can take now."""
         if self._purchases.is_overdue(purchase) or self._is_void(purchase):
             return []
-        is_early = self._custody.has_safeguards and purchase.state in UNSHIPPED
+        is_early = purchase.state in UNSHIPPED
         possible = (one for one in actions.STEPS if not (is_early and one in _RELEASES))
         return [one for one in possible if role in one.roles and purchase.state in one.states]
 

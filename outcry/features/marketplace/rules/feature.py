@@ -21,7 +21,7 @@ from outcry.features.marketplace.rules.listings import ShopListings
 from outcry.features.marketplace.rules.members import ShopMembers
 from outcry.features.marketplace.rules.purchases import Purchases
 from outcry.features.marketplace.rules.reviews import Reviews
-from outcry.features.marketplace.rules.state import MarketplaceRecord
+from outcry.features.marketplace.rules.state import MARKETPLACE, MarketplaceRecord
 from outcry.features.marketplace.types.actions import (
     STEPS,
     AnswerReview,
@@ -39,7 +39,6 @@ from outcry.features.marketplace.types.actions import (
 from outcry.features.marketplace.types.reports import ReviewKeyReport
 from outcry.features.marketplace.types.terms import DAY_MS
 from outcry.features.names.types import NotMainAccount
-from outcry.primitives.sections import Form
 
 GRACE_MS: Final = 3 * DAY_MS  # after a pause, before any deadline of a purchase passes
 
@@ -63,7 +62,7 @@ class Marketplace(StakedFeature, Custodian):
     exits = (CloseListing, RetireArbiter)
     reports = (ReviewKeyReport,)
     coupled = STEPS
-    form = Form("marketplace", 1, MarketplaceRecord)
+    form = MARKETPLACE
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
@@ -155,7 +154,7 @@ class Marketplace(StakedFeature, Custodian):
     def check_unbound(self, account: Account) -> None:
         if self.purchases.open_by_party.get(account.address):
             raise AccountBound("the account has open purchases, sales or cases; end them first")
-        if self.custody.has_safeguards and account.address in self.arbiters.by_address:
+        if account.address in self.arbiters.by_address:
             raise AccountBound(
                 "the account has an arbiter's bond; retire, and wait until it is free"
             )
@@ -212,6 +211,8 @@ class Marketplace(StakedFeature, Custodian):
             list(self.arbiters.by_address.values()),
             list(self.listings.by_number.values()),
             list(self.purchases.by_number.values()),
+            self.arbiters.raises,
+            list(self.arbiters.free_ms.items()),
         )
 
     def restore(self, record: MarketplaceRecord) -> None:
@@ -221,6 +222,7 @@ class Marketplace(StakedFeature, Custodian):
             self.members.restore(member)
         for arbiter in record.arbiters:
             self.arbiters.restore(arbiter)
+        self.arbiters.raises, self.arbiters.free_ms = record.raises, dict(record.free_ms)
         for listing in record.listings:
             self.listings.restore(listing)
         for purchase in record.purchases:

@@ -45,7 +45,7 @@ class Reviews:
         """
         custody, author, token = self._purchases.custody, request.account, purchase.token
         fee = self._context.size_units(token)
-        if custody.has_safeguards and purchase.commission < fee:
+        if purchase.commission < fee:
             self._context.money.check_free(author, token, fee, "a review of a refunded purchase")
             custody.pricing.collect(author, "storage", token, fee)
             paid = ServicePaid(request.source, author.address, "storage", token, fee)

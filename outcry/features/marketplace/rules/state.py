@@ -1,6 +1,6 @@
 """The state of the marketplace, as it is used and stored. Accounts are given by their address."""
 
-from typing import Annotated
+from typing import Annotated, Final
 
 from msgspec import Meta, Struct, field
 
@@ -20,6 +20,7 @@ from outcry.features.marketplace.types.terms import (
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.liquidity.arithmetic import PPM
 from outcry.primitives.secp256k1 import ADDRESS_BYTES
+from outcry.primitives.sections import Form, joined
 
 OptionalAddress = Annotated[bytes, Meta(max_length=ADDRESS_BYTES)]  # empty for nobody
 
@@ -238,7 +239,10 @@ class ShopMember(MutableRecord):
 
 
 class MarketplaceRecord(Record):
-    """The stored `Marketplace`. `listed` and `purchased` are the highest numbers so far."""
+    """The stored `Marketplace`. `listed` and `purchased` are the highest numbers so far.
+
+    `raises` and `free_ms` are those of `Arbiters`.
+    """
 
     height: Unsigned
     grace_until_ms: Unsigned
@@ -248,3 +252,13 @@ class MarketplaceRecord(Record):
     arbiters: list[Arbiter]
     listings: list[ShopListing]
     purchases: list[ShopPurchase]
+    raises: dict[Bytes20, list[tuple[Unsigned, Unsigned]]]
+    free_ms: list[tuple[Bytes20, Unsigned]]
+
+
+MARKETPLACE: Final = Form(
+    "marketplace",
+    2,
+    MarketplaceRecord,
+    older={1: joined(MarketplaceRecord, "marketplace", "shop_safeguards")},
+)

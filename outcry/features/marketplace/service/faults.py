@@ -13,8 +13,7 @@ class NoMarketplace(RequestFault, code="E393"):
 
     def __init__(self) -> None:
         super().__init__(
-            "this network has no marketplace, which needs staking and protocol version 7; use "
-            "another network, or ask its operators to upgrade"
+            "this network has no marketplace, which needs staking; use another network"
         )
 
 

@@ -57,7 +57,8 @@ class CatalogService(Service):
     async def run(self) -> None:
         node, pause_s = self._node, RESTART_S
         path = node.config.index_path.with_name(CATALOG_NAME)
-        market = await self._await_marketplace()
+        if (market := node.exchange.context.get(Marketplace)) is None:
+            await trio.sleep_forever()
         while True:
             try:
                 with await trio.to_thread.run_sync(HeadStore, path) as store:
@@ -74,13 +75,6 @@ class CatalogService(Service):
                 self._catalog, self._opened = None, trio.Event()
             await trio.sleep(pause_s)
             pause_s = min(2 * pause_s, RESTART_S_MAX)
-
-    async def _await_marketplace(self) -> Marketplace:
-        """An upgrade can bring it with any block."""
-        while (market := self._node.exchange.context.get(Marketplace)) is None:
-            with self._node.feed.subscribe() as updates:
-                await updates.receive()
-        return market
 
     async def catalog(self) -> Catalog:
         """The catalog, with all blocks that the state has now. Errors: `CatalogBehind`."""

@@ -223,7 +223,7 @@ class ShipPurchase(PurchaseStep, tag=109):
 
 
 class ConfirmPurchase(PurchaseStep, tag=110):
-    """Release the money to the seller. From version 8 on, the item must have been shipped."""
+    """Release the money to the seller. The item must have been shipped."""
 
     scope = _PAYING
     weight = 30
@@ -242,7 +242,7 @@ class RefundPurchase(PurchaseStep, tag=111):
 
 class ProposeSplit(PurchaseStep, tag=112):
     """Offer to end the purchase with this refund, until its state changes; None takes the offer
-    back. If the other side has offered the same, the purchase ends. From version 8 on, the item
+    back. If the other side has offered the same, the purchase ends. The item
     must have been shipped."""
 
     scope = _PAYING

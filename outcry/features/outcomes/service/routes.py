@@ -12,7 +12,7 @@ from outcry.features.outcomes.rules.markets import OutcomeMarket
 from outcry.features.outcomes.service import tables, views
 from outcry.features.outcomes.types import queries, responses
 from outcry.features.outcomes.types.actions import CONTRACT_TICKS
-from outcry.features.outcomes.types.errors import OutcomesOff, UnknownOutcome
+from outcry.features.outcomes.types.errors import UnknownOutcome
 from outcry.node.api.route import Call, Route, if_found
 from outcry.node.api.texts import unhexed
 
@@ -21,8 +21,6 @@ async def read_outcome_terms(call: Call[Nothing, Nothing]) -> responses.OutcomeT
     """The terms in force. Errors: `OutcomesOff` if the network lacks the feature."""
     context = call.node.exchange.context
     if (outcomes := context.get(Outcomes)) is None:
-        if Outcomes.is_in(context.genesis):
-            raise OutcomesOff("outcome markets need protocol 9; wait until the validators upgrade")
         raise Outcomes.refusal()
     timing = context.the(Feeds).timing
     return responses.OutcomeTermsView(

@@ -13,7 +13,7 @@ from outcry.primitives.sections import Form
 
 
 class BudgetsRecord(Record):
-    """The units that are settled, by budget and token. Fees from before version 7 count as such."""
+    """The units that are settled, by budget and token."""
 
     settled: list[tuple[tuple[Unsigned, Unsigned], int]]
 
@@ -27,7 +27,7 @@ class Budgets(Feature):
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
         self._budgets = context.genesis.budgets or []
-        self._settled = self._earned()
+        self._settled: Counter[tuple[int, int]] = Counter()
         context.touched.update(context.accounts.open(one.account) for one in self._budgets)
 
     @classmethod

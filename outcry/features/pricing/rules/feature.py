@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
-from typing import Final, Protocol
+from typing import Any, Final
 
 from msgspec.structs import replace
 
@@ -13,10 +13,10 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staked_feature import StakedFeature
-from outcry.exchange.types.events import Event, Filled
+from outcry.exchange.types.events import Event
 from outcry.exchange.types.service_prices import COST_MAX, MONTH_MS
 from outcry.features.leases.types import Leased
-from outcry.features.pricing.rules.dollar_prices import DollarPrices, TradedHours
+from outcry.features.pricing.rules.reference_prices import ReferencePrices
 from outcry.features.pricing.types.actions import MONTHS_MAX, BuySubscription
 from outcry.features.pricing.types.errors import FeeAboveBound, ServiceRefused
 from outcry.features.pricing.types.events import ServicePaid, SubscriptionExtended
@@ -24,7 +24,7 @@ from outcry.features.pricing.types.terms import PaidService, Plan, units_for
 from outcry.features.staking.rules.stakes import Staking
 from outcry.features.staking.types.events import EpochClosed
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Record, Unsigned
-from outcry.primitives.sections import Form
+from outcry.primitives.sections import Form, Section, decode, encode
 
 PRICE_FACTOR: Final = 10  # by which a price can differ from that of the genesis
 
@@ -40,21 +40,19 @@ _MEANINGS: Final = {
 }
 
 
-class TokenPrices(Protocol):
-    """A source of the prices of tokens."""
-
-    def of(self, token: int) -> int:
-        """The price of a whole token in millionths of a dollar, at least 1."""
-
-
 class PricingRecord(Record):
     """The stored state of `Pricing`."""
 
-    traded: list[TradedHours]
     collected: list[tuple[tuple[PaidService, Unsigned], int]]
     subscriptions: list[tuple[tuple[Bytes20, Plan], Unsigned]]
     emitted: int
     rent: int
+
+
+def _without_hours(sections: Mapping[str, Section]) -> PricingRecord:
+    """Read the first form, which begins with hours of trading that `ReferencePrices` takes over."""
+    _hours, *rest = decode(sections["pricing"].data, list[Any])
+    return decode(encode(rest), PricingRecord)
 
 
 class Pricing(StakedFeature):
@@ -65,14 +63,12 @@ class Pricing(StakedFeature):
     """
 
     actions = (BuySubscription,)
-    form = Form("pricing", 1, PricingRecord)
+    form = Form("pricing", 2, PricingRecord, older={1: _without_hours})
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
         self.table = context.genesis.prices
         self.token = context.the(Staking).token
-        self.hourly_prices = DollarPrices(context)
-        self.prices: TokenPrices = self.hourly_prices  # until `ReferencePrices` replace them
         self.collected: Counter[tuple[PaidService, int]] = Counter()
         self.emitted = self.rent = 0
         self._subscriptions: dict[tuple[bytes, Plan], int] = {}
@@ -95,6 +91,11 @@ class Pricing(StakedFeature):
         self.table = replace(self.table, **{name: cost})
 
     # ---- for other features -------------------------------------------------------------------
+
+    @property
+    def prices(self) -> ReferencePrices:
+        """The prices by which it values tokens."""
+        return self.context.the(ReferencePrices)
 
     def value(self, token: int, units: int) -> int:
         """What units of a token are worth, rounded down, and at most `AMOUNT_MAX`."""
@@ -177,16 +178,13 @@ class Pricing(StakedFeature):
 
     def after_block(self, events: Sequence[Event]) -> None:
         for event in events:
-            if type(event) is Filled and self.prices is self.hourly_prices:
-                self.hourly_prices.count(event)
-            elif type(event) is EpochClosed:
+            if type(event) is EpochClosed:
                 self.emitted += event.emitted
             elif type(event) is Leased:
                 self.rent += event.units
 
     def record(self) -> PricingRecord:
         return PricingRecord(
-            list(self.hourly_prices.traded.values()),
             list(self.collected.items()),
             list(self._subscriptions.items()),
             self.emitted,
@@ -194,7 +192,6 @@ class Pricing(StakedFeature):
         )
 
     def restore(self, record: PricingRecord) -> None:
-        self.hourly_prices.traded = {one.token: one for one in record.traded}
         self.collected = Counter(dict(record.collected))
         self._subscriptions = dict(record.subscriptions)
         self.emitted, self.rent = record.emitted, record.rent

@@ -9,29 +9,34 @@ of trading, each with the weighted median of its trades. A trade weighs as much 
 its two sides is worth, so that no absurd price gives it more weight than it has paid fees for.
 Only a fee in dollars can give it more, so that a price which is far too low can recover.
 
+Only the genesis' markets against the dollar count: anybody can open others, and trade there alone.
+Missing periods count as a cent for a token's `size_units`.
+
 Source: docs/internals/prices.md.
 """
 
 from collections import defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from statistics import median_low
-from typing import Final
+from typing import Any, Final
 
 import msgspec
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
+from outcry.exchange.money.volumes import Volumes
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.events import Event, Filled
 from outcry.exchange.types.genesis import margin_token
 from outcry.exchange.types.service_prices import DOLLAR
 from outcry.features.perpetuals.rules.feature import UPDATE_MS, Perpetuals
 from outcry.features.perpetuals.rules.oracle import GOOD, Oracle, median
-from outcry.features.pricing.rules.dollar_prices import HOUR_MS, HOURS, DollarPrices
-from outcry.features.pricing.rules.feature import Pricing
 from outcry.primitives.codec import AMOUNT_MAX, Record, Unsigned
-from outcry.primitives.sections import Form
+from outcry.primitives.sections import Form, Section, decode, encode
 
+HOURS: Final = 25
+HOUR_MS: Final = 3_600_000
+CENT: Final = DOLLAR // 100
 PERIOD_MICRODOLLARS_MIN: Final = 1_000 * DOLLAR  # with less weight, a period lasts another hour
 WEIGHT_PER_FEE: Final = 1_000  # a fee in dollars vouches for as much as it would pay for at 0.1%
 MOVE_FACTOR: Final = 2  # a trade further from the reference price counts as if it were so far
@@ -56,30 +61,57 @@ class PriceHistory(msgspec.Struct, array_like=True):
             self.weights = {}
 
 
+class TradedHours(Record):
+    """A token's hourly `prices` in the first form of `Pricing`, and the sums of its last `hour`."""
+
+    token: Unsigned
+    prices: list[Unsigned]
+    hour: Unsigned
+    units: int
+    dollar_units: int
+
+
 class ReferencePricesRecord(Record):
-    """The stored state of `ReferencePrices`, by token."""
+    """The stored state of `ReferencePrices`, by token. Only a converted one has `traded`."""
 
     histories: dict[Unsigned, PriceHistory]
+    traded: tuple[TradedHours, ...] = ()
+
+
+def _with_hours(sections: Mapping[str, Section]) -> ReferencePricesRecord:
+    """Read the first form, in which a token without a history may have hours in `Pricing`."""
+    (histories,) = decode(sections["reference_prices"].data, list[Any])
+    traded = decode(sections["pricing"].data, list[Any])[0] if "pricing" in sections else []
+    return decode(encode([histories, traded]), ReferencePricesRecord)
 
 
 class ReferencePrices(Feature):
-    """The prices of whole tokens, which begin where those of version 7 have ended."""
+    """The prices of whole tokens in dollars."""
 
-    form = Form("reference_prices", 1, ReferencePricesRecord)
+    form = Form("reference_prices", 2, ReferencePricesRecord, older={1: _with_hours})
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
-        pricing = context.get(Pricing)
         self._dollar = margin_token(context.genesis)
-        self._earlier = DollarPrices(context) if pricing is None else pricing.hourly_prices
+        self._markets = {
+            number: market
+            for number, market in enumerate(context.genesis.markets)
+            if self._dollar in (market.base, market.quote)
+        }
         self._histories: dict[int, PriceHistory] = {}
-        if pricing is not None:
-            pricing.prices = self
+        context.the(Volumes).prices = self
 
     def of(self, token: int) -> int:
         """A token's reference price in millionths of a dollar, at least 1."""
-        history = self._histories.get(token)
-        return self._earlier.of(token) if history is None else history.price
+        if token == self._dollar:
+            return DOLLAR
+        if (history := self._histories.get(token)) is not None:
+            return history.price
+        return self._price(token, CENT, self.context.size_units(token))
+
+    def _price(self, token: int, value: int, units: int) -> int:
+        """The price at which `units` have a `value`, rounded down."""
+        return min(max(1, value * self._scale(token) // units), AMOUNT_MAX)
 
     def convert(self, units: int, token: int, other: int) -> int:
         """What units of a token are worth in units of another, rounded down."""
@@ -124,9 +156,14 @@ class ReferencePrices(Feature):
             level = trade.market, trade.price
             lots[level] += trade.size
             fees[level] += trade.taker_fee if taker_gets_dollars else trade.maker_fee
-        for level, size in lots.items():
-            if sides := self._earlier.sides(*level, size):
-                self._count(*sides, fees[level])
+        for (number, ticks), size in lots.items():
+            if (market := self._markets.get(number)) is None:
+                continue
+            base, quote = size * market.lot_units, size * ticks * market.tick_units
+            if market.quote == self._dollar:
+                self._count(market.base, base, quote, fees[number, ticks])
+            else:
+                self._count(market.quote, quote, base, fees[number, ticks])
 
     def _read_oracle(self) -> None:
         """Take the first good index of each hour, for the tokens that have its asset's symbol."""
@@ -160,3 +197,11 @@ class ReferencePrices(Feature):
 
     def restore(self, record: ReferencePricesRecord) -> None:
         self._histories = record.histories
+        for hours in record.traded:
+            self._histories.setdefault(hours.token, PriceHistory([self._median(hours)] * HOURS))
+
+    def _median(self, hours: TradedHours) -> int:
+        assert self._dollar is not None
+        units = hours.units * self._scale(self._dollar)
+        last = self._price(hours.token, hours.dollar_units * DOLLAR, units)
+        return median_low([*hours.prices[1:], last])

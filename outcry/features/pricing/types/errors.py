@@ -15,7 +15,7 @@ class NoPaidServices(ActionFault, code="E341"):
     advice = "use another network"
 
     def __init__(self) -> None:
-        super().__init__(f"paid services need a network with staking and version 7; {self.advice}")
+        super().__init__(f"paid services need a network with staking; {self.advice}")
 
 
 class ServiceRefused(ActionFault, code="E342"):

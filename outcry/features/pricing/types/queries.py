@@ -68,7 +68,7 @@ class ServicePayments(msgspec.Struct, frozen=True):
 
 class IncomeSources(msgspec.Struct, frozen=True):
     """The validators' units of one token, by source. `trading` includes private payments and
-    locks, and `marketplace` credentials. All but `trading` count from version 7 on."""
+    locks, and `marketplace` credentials."""
 
     token: Number
     block_rewards: Number

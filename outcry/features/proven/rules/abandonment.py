@@ -1,4 +1,7 @@
-"""The rule that validators abandon a proven state from which the chain has diverged for good."""
+"""The tally by which validators abandon a proven state from which the chain has diverged for good.
+
+It is apart from `Proven`, so that trades and payments go on while it is paused.
+"""
 
 from typing import Final
 

@@ -1,4 +1,7 @@
-"""The rule that money and fees in the proven state refill their owners' allowances of work."""
+"""Refills owners' allowances of work by their money and fees in the proven state.
+
+It is apart from `Proven`, because it follows `Allowances` in each block.
+"""
 
 from collections.abc import Iterator, Sequence
 

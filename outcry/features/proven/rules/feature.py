@@ -1,6 +1,7 @@
 """The feature of proven markets: their resolution, their actions, and what the chain says."""
 
 import re
+from collections.abc import Mapping
 from functools import partial
 from typing import Final
 
@@ -20,10 +21,10 @@ from outcry.exchange.types.faults import ActionFault, TooManyOrders, UnknownOrde
 from outcry.exchange.types.pauses import ActionPaused
 from outcry.exchange.types.reports import ValidatorReport
 from outcry.features.proven.rules.ledger import ProvenLedger, ProvenLedgerRecord
-from outcry.features.proven.rules.motions import check_succession, check_terms
+from outcry.features.proven.rules.motions import check_terms
 from outcry.features.proven.rules.pending_reports import PendingReports, Votes
 from outcry.features.proven.rules.rewards import ProverRewards
-from outcry.features.proven.rules.succession import ProvenSuccession
+from outcry.features.proven.rules.succession import EarlierState, Succession
 from outcry.features.proven.types.actions import (
     CancelProven,
     OperateState,
@@ -49,7 +50,7 @@ from outcry.features.states.rules.accounts import TakenOrder
 from outcry.features.states.types.errors import StateOrderInvalid
 from outcry.features.states.types.slots import Target
 from outcry.primitives.codec import Bytes20, Record, Unsigned
-from outcry.primitives.sections import Form
+from outcry.primitives.sections import Form, Section, joined
 
 CANCELLATION_WORK: Final = 5  # for taking one order out of the state's books
 SIGNATURES_PER_BLOCK_ITEMS_MAX: Final = 500  # then only each envelope's first is checked: E790
@@ -76,7 +77,7 @@ _NEWS: Final = frozenset(
         "outcry/token-trial/1",
     }
 )
-"""The reports that count as news in version 7: all that its nodes can decode."""
+"""The reports that make a block look at the waiting ones. This list is a part of the rules."""
 
 
 class ProvenRecord(Record):
@@ -89,6 +90,13 @@ class ProvenRecord(Record):
     conditions: Votes[ProvenCondition]
     work: list[tuple[Bytes20, Unsigned]]
     height: Unsigned
+    earlier: tuple[EarlierState, ...] = ()
+
+
+def _with_earlier_states(sections: Mapping[str, Section]) -> ProvenRecord:
+    """Read the first form, beside which the earlier states, if any, have their own section."""
+    names = [name for name in ("proven", "proven_succession") if name in sections]
+    return joined(ProvenRecord, *names)(sections)
 
 
 class Proven(StakedFeature):
@@ -102,7 +110,7 @@ class Proven(StakedFeature):
     reports = (ProvenInboxReport, ProvenBlockReport, ProvenConditionReport)
     coupled = (CancelProven,)
     needs = ("epochs",)  # not "resolutions": a long pause lets anybody close the state
-    form = Form("proven", 1, ProvenRecord)
+    form = Form("proven", 2, ProvenRecord, older={1: _with_earlier_states})
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
@@ -111,6 +119,7 @@ class Proven(StakedFeature):
         self.blocks = PendingReports[ProvenBlockReport]()
         self.conditions = PendingReports[ProvenCondition]()
         self.rewards = ProverRewards(context)
+        self.succession = Succession(context)
         self._has_news = False
         self._height = 0
         self._checked: list[bytes] = []  # the envelope of each signature in this block
@@ -285,12 +294,8 @@ class Proven(StakedFeature):
 
     def _check_motion(self, motion: OperateState) -> None:
         check_terms(self.context, motion.terms)
-        if self.ledger is None:
-            return
-        if succession := self.context.get(ProvenSuccession):
-            succession.check(self.ledger, motion.terms)
-        elif self.ledger.owners:
-            check_succession(self.ledger.terms, motion.terms)
+        if self.ledger is not None:
+            self.succession.check(self.ledger, motion.terms)
 
     def _operate(self, source: bytes, motion: OperateState) -> None:
         old, new = self.ledger, self._open_ledger(motion.terms)
@@ -300,8 +305,8 @@ class Proven(StakedFeature):
             new.backlog.mark_proved(old.backlog.proved_serial)
         else:
             self.entries, self.conditions = PendingReports(), PendingReports()
-            if old is not None and (succession := self.context.get(ProvenSuccession)):
-                succession.hand_over(old, new)
+            if old is not None:
+                self.succession.hand_over(old, new)
         new.advance(self.context.time_ms)
         self.rewards.open_account()
 
@@ -328,6 +333,7 @@ class Proven(StakedFeature):
             self.conditions.votes(),
             list(self.rewards.work),
             self._height,
+            tuple(self.succession.earlier),
         )
 
     def restore(self, record: ProvenRecord) -> None:
@@ -337,7 +343,7 @@ class Proven(StakedFeature):
         self.entries, self.blocks = PendingReports(record.entries), PendingReports(record.blocks)
         self.conditions = PendingReports(record.conditions)
         self.rewards.work.extend(record.work)
-        self._height = record.height
+        self._height, self.succession.earlier = record.height, list(record.earlier)
 
 
 def _check_room(ledger: ProvenLedger, account: int) -> None:

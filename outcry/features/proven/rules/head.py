@@ -1,6 +1,7 @@
 """The rules for what validators see at the chain's head, before it is confirmed.
 
-None of it makes a block final or void, because a reorganisation can undo it.
+None of it makes a block final or void, because a reorganisation can undo it. It is apart from
+`Proven`, so that trades and payments go on while it is paused.
 """
 
 from collections.abc import Mapping

@@ -1,15 +1,13 @@
-"""The rule that operators can adopt a successor of a closed proven state."""
+"""How operators adopt a successor of a closed proven state."""
 
 from typing import Final
 
 from outcry.exchange.context import ExchangeContext
-from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.resolutions import MotionRefused
 from outcry.features.proven.rules.ledger import ProvenLedger
 from outcry.features.proven.rules.motions import check_succession
 from outcry.features.proven.types.terms import ProvenTerms
 from outcry.primitives.codec import Record, Unsigned
-from outcry.primitives.sections import Form
 
 EARLIER_STATES_ITEMS_MAX: Final = 64  # a motion for a further successor is refused
 
@@ -22,19 +20,11 @@ class EarlierState(Record):
     time_ms: Unsigned
 
 
-class ProvenSuccessionRecord(Record):
-    """The stored `ProvenSuccession`."""
-
-    earlier: list[EarlierState]
-
-
-class ProvenSuccession(StakedFeature):
+class Succession:
     """The `earlier` states of proven markets, the oldest first. No balance passes between them."""
 
-    form = Form("proven_succession", 1, ProvenSuccessionRecord)
-
     def __init__(self, context: ExchangeContext) -> None:
-        super().__init__(context)
+        self._context = context
         self.earlier: list[EarlierState] = []
 
     def check(self, ledger: ProvenLedger, terms: ProvenTerms) -> None:
@@ -52,7 +42,7 @@ class ProvenSuccession(StakedFeature):
 
     def hand_over(self, old: ProvenLedger, new: ProvenLedger) -> None:
         """Let the ledger of another state take the place of the old one."""
-        context = self.context
+        context = self._context
         new.continue_numbering(old)
         if _was_used(old):
             self.earlier.append(EarlierState(old.terms, context.height, context.time_ms))
@@ -69,12 +59,6 @@ class ProvenSuccession(StakedFeature):
             )
         if len(self.earlier) >= EARLIER_STATES_ITEMS_MAX:
             raise MotionRefused("this network has had too many proven states; move to a new one")
-
-    def record(self) -> ProvenSuccessionRecord | None:
-        return ProvenSuccessionRecord([*self.earlier]) if self.earlier else None
-
-    def restore(self, record: ProvenSuccessionRecord) -> None:
-        self.earlier = [*record.earlier]
 
 
 def _was_used(ledger: ProvenLedger) -> bool:

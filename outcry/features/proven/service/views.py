@@ -11,7 +11,7 @@ from outcry.exchange.types.faults import UnknownMarket
 from outcry.features.proven.rules import Proven
 from outcry.features.proven.rules.backlog import PendingBlock
 from outcry.features.proven.rules.ledger import ProvenLedger
-from outcry.features.proven.rules.succession import EarlierState, ProvenSuccession
+from outcry.features.proven.rules.succession import EarlierState
 from outcry.features.proven.types import responses
 from outcry.features.proven.types.errors import NoProvenState
 from outcry.features.proven.types.terms import ProvenMarket, ProvenToken
@@ -23,15 +23,15 @@ SHOWN_BLOCKS_MAX: Final = 100  # later ones that are not final are only counted
 
 
 def ledger_of(exchange: Exchange) -> ProvenLedger | None:
-    """The proven ledger; None before the upgrade or the resolution."""
+    """The proven ledger; None until a resolution has opened it."""
     proven = exchange.context.get(Proven)
     return None if proven is None else proven.ledger
 
 
 def earlier_states(exchange: Exchange) -> Sequence[EarlierState]:
     """The states that have a successor, the oldest first."""
-    succession = exchange.context.get(ProvenSuccession)
-    return () if succession is None else succession.earlier
+    proven = exchange.context.get(Proven)
+    return () if proven is None else proven.succession.earlier
 
 
 def find_market(exchange: Exchange, symbol: str) -> ProvenMarket:

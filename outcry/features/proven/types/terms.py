@@ -67,7 +67,7 @@ class ProvenTerms(Record):
     """The `tokens` by their numbers in the state, and its `markets`.
 
     A block is cut with `block_slots`, or after `block_s`. Markets wait while more than
-    `backlog_slots` are unproved; before version 8, while so many are not final.
+    `backlog_slots` are unproved.
     """
 
     location: ProvenLocation

@@ -2,8 +2,8 @@
 
 from outcry.exchange.types.service_prices import DOLLAR
 from outcry.features.funds.types.terms import INTEREST_PPM
-from outcry.features.pricing.rules.dollar_prices import HOURS
 from outcry.features.pricing.rules.reference_prices import (
+    HOURS,
     PERIOD_MICRODOLLARS_MIN,
     PRICE_DIGITS,
     WEIGHT_PER_FEE,

@@ -146,10 +146,10 @@ class StateOperation:
             return
         cut = LedgerPosition.of(self._ledger).serials
         built = [block for block in confirmed.built if block.serial in cut]
-        rules = node.exchange.context.get(ProvenHead)
+        rules = node.exchange.context.the(ProvenHead)
         turns = witness.observe(head, built, read_s)
         if operator := node.reports.operator:
-            at_head = head_reports_due(rules, operator, head, built, turns) if rules else []
+            at_head = head_reports_due(rules, operator, head, built, turns)
             for report in at_head + reports_due(proven, operator, confirmed):
                 node.reports.send(report)
         if commit := jobs.next_commit(head, built):
@@ -166,16 +166,16 @@ class StateOperation:
         if not node.members.is_member:
             due = [job for job in due if jobs.is_own_proof(job, calls.address)]
         runner.assign(due, head.time_s)
-        if rules and witness.is_new_call:
+        if witness.is_new_call:
             senders = runner.senders()
             bonded = await in_thread(calls.bonded, senders)
             witness.schedule(head, senders, bonded, trio.current_time())
 
     def _report_divergence(self, head: HeadView) -> None:
         node, context = self._node, self._node.exchange.context
-        rule, operator = context.get(ProvenAbandonment), node.reports.operator
+        rule, operator = context.the(ProvenAbandonment), node.reports.operator
         is_current = context.the(Proven).ledger is self._ledger
-        if not (rule and operator and is_current and self.has_fit_terms):
+        if not (operator and is_current and self.has_fit_terms):
             return
         seen = LedgerPosition.of(self._ledger), node.time_ms() // 1_000, head, self.confirmed
         if self._divergence.has_diverged(*seen) and (report := rule.report_due(operator)):
