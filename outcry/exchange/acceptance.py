@@ -9,7 +9,8 @@
 from collections.abc import Iterable, Sequence
 from typing import Final
 
-from outcry.exchange.action_lists import has_kind, scope_needed
+from outcry.exchange.action_kinds import has_kind
+from outcry.exchange.action_lists import scope_needed
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Admitted, Authorization, Refused, SignedWithdrawal, Void
 from outcry.exchange.money.accounts import Account, TradingKey

@@ -1,4 +1,4 @@
-"""The loops over the actions of every envelope, in a module that can be compiled."""
+"""The loop over the actions of every envelope, in a module that can be compiled."""
 
 from collections.abc import Sequence
 from typing import Final
@@ -15,8 +15,3 @@ def scope_needed(actions: Sequence[Action]) -> int:
     for action in actions:
         needed |= _SCOPES[type(action)]
     return needed
-
-
-def has_kind(actions: tuple[Action, ...], kind: type[Action]) -> bool:
-    """Whether one of the actions has exactly this type."""
-    return any(type(action) is kind for action in actions)

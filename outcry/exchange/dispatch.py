@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from outcry.exchange.action_lists import has_kind
+from outcry.exchange.action_kinds import has_kind
 from outcry.exchange.admission import unsigned
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Admitted

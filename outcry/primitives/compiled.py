@@ -21,6 +21,7 @@ from types import ModuleType
 # To compile one more module, name it here and run `make setup`. Keep it if it is faster then.
 MODULES = (
     "outcry.exchange.acceptance",
+    "outcry.exchange.action_kinds",
     "outcry.exchange.action_lists",
     "outcry.exchange.dispatch",
     "outcry.exchange.matching.auctions",

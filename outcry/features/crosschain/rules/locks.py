@@ -10,6 +10,7 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
+from outcry.exchange.action_kinds import has_kind
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.counting import count
 from outcry.exchange.envelope import Admitted, Refused
@@ -79,7 +80,7 @@ class Locks(StakedFeature, Custodian):
         """Carry out all valid takes, even in envelopes that are rejected: the shares are public."""
         self._disproved.clear()
         for item in transactions if self.table.open else ():
-            if isinstance(item, Admitted):
+            if isinstance(item, Admitted) and has_kind(item.actions, TakeLock):
                 for action in item.actions:
                     if type(action) is TakeLock and self._may_succeed(action, item.id):
                         with suppress(ActionFault):
