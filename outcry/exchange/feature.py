@@ -9,7 +9,9 @@
         def restore(self, record: NamesRecord) -> None: ...
 
 At each stage of a block, `Exchange.apply` calls that stage's hook on all features, in the order in
-which `exchange.protocol` lists them. A feature overrides only the hooks that it needs.
+which `exchange.protocol` lists them. A feature overrides only the hooks that it needs, and a lint
+test finds a misspelt one. Few features need the further hooks of `Custodian` (money outside of
+wallets) or `BufferedFeature` (state that grows without end).
 """
 
 from __future__ import annotations
@@ -34,7 +36,6 @@ if TYPE_CHECKING:
     from outcry.exchange.types.faults import ActionFault
     from outcry.exchange.types.genesis import ExchangeGenesis, Market
     from outcry.exchange.types.reports import OwedReports, ValidatorReport
-    from outcry.primitives.runtime.buffers import Buffer
     from outcry.primitives.sections import Form
 
 
@@ -44,7 +45,6 @@ class Feature:
     actions          the action types that it executes; each declares the key scope that it needs
     reports          the types of validators' reports that it handles
     form             the format of its state in snapshots; None if it has no state of its own
-    local_form       its format in local snapshots, if it has `buffers` that are too long to copy
     defines_markets  it defines tokens or terms of markets, so it is restored before the books
 
     These attributes control how it is paused when a block fails (see `exchange.recovery`):
@@ -61,7 +61,6 @@ class Feature:
     actions: ClassVar[tuple[type[Action], ...]] = ()
     reports: ClassVar[tuple[type[ValidatorReport], ...]] = ()
     form: ClassVar[Form[Any] | None] = None
-    local_form: ClassVar[Form[Any] | None] = None
     defines_markets: ClassVar[bool] = False
     needs: ClassVar[tuple[str, ...]] = ()
     exits: ClassVar[tuple[type[Action], ...]] = ()
@@ -226,32 +225,9 @@ class Feature:
         """Return the feature's state for a snapshot, as declared by `form`, or None if empty."""
         raise AssertionError(f"{type(self).__name__} remembers nothing")
 
-    def attachments(self) -> dict[str, Buffer]:
-        """Return the large buffers that a snapshot stores beside the record, by name.
-
-        `restore` finds them in `context.attachments`. Only append to them, because a snapshot reads
-        them while later blocks are executed.
-        """
-        return {}
-
     def restore(self, record: Any) -> None:
         """Load the feature's state from a snapshot's record.
 
         Accounts, order books and all earlier features have been restored already.
         """
         raise AssertionError(f"{type(self).__name__} remembers nothing of {record}")
-
-    def buffers(self) -> list[Buffer]:
-        """Return all buffers of a feature with a `local_form`, which a node keeps in place."""
-        return []
-
-    def local_record(self) -> Any:
-        """Return the state outside the `buffers`, as declared by `local_form`.
-
-        A local snapshot has it instead of the record and the attachments. Nodes may differ in it.
-        """
-        raise AssertionError(f"{type(self).__name__} has no buffers")
-
-    def restore_local(self, record: Any, buffers: Sequence[Buffer]) -> None:
-        """Load the feature's state from a local snapshot; otherwise like `restore`."""
-        raise AssertionError(f"{type(self).__name__} has no use for {record} and {buffers}")

@@ -15,6 +15,7 @@ from collections.abc import Container, Mapping, Sequence
 from io import BytesIO
 from typing import Final, TypeAlias
 
+from outcry.exchange.buffered_feature import BufferedFeature
 from outcry.exchange.core_state import (
     ACCOUNTS,
     BOOKS,
@@ -75,12 +76,16 @@ def restore(
 
 def attachments_of(exchange: Exchange) -> dict[str, Buffer]:
     """What its parts remember beside their records: `primitives.attachments`."""
-    return {name: data for one in exchange.features for name, data in one.attachments().items()}
+    return {name: data for one in _buffered(exchange) for name, data in one.attachments().items()}
 
 
 def buffers_of(exchange: Exchange) -> Buffers:
     """The buffers that a local snapshot refers to, instead of copying them."""
-    return {one.local_form.name: one.buffers() for one in exchange.features if one.local_form}
+    return {one.local_form.name: one.buffers() for one in _buffered(exchange)}
+
+
+def _buffered(exchange: Exchange) -> list[BufferedFeature]:
+    return [one for one in exchange.features if isinstance(one, BufferedFeature)]
 
 
 def sections_of(exchange: Exchange, in_place: Container[str] = ()) -> list[Section]:
@@ -88,7 +93,7 @@ def sections_of(exchange: Exchange, in_place: Container[str] = ()) -> list[Secti
     context = exchange.context
     records = [
         (one.local_form, one.local_record())
-        if one.local_form and one.local_form.name in in_place
+        if isinstance(one, BufferedFeature) and one.local_form.name in in_place
         else (one.form, one.record())
         for one in exchange.features
         if one.form is not None
@@ -143,7 +148,7 @@ def _restore_features(
     features: Sequence[Feature], kept: Mapping[str, Section], buffers: Buffers
 ) -> None:
     for feature in features:
-        if (local := feature.local_form) and local.name in buffers:
+        if isinstance(feature, BufferedFeature) and (local := feature.local_form).name in buffers:
             feature.restore_local(local.unpack(kept), buffers[local.name])
         elif feature.form and (record := feature.form.unpack(kept)) is not None:
             feature.restore(record)

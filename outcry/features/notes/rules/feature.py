@@ -19,6 +19,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Final
 
+from outcry.exchange.buffered_feature import BufferedFeature
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Admitted, Refused
 from outcry.exchange.governance.resolutions import PoolMotions
@@ -105,7 +106,7 @@ def _read_first_local(sections: Mapping[str, Section]) -> LocalNotesRecord:
     return decode(encode([_without_lists(notes), *rest]), LocalNotesRecord)
 
 
-class Notes(PoolMotions):
+class Notes(PoolMotions, BufferedFeature):
     """The feature of the shielded pool, which is open once it has `terms`. `features.loans.rules`
     builds on its public face."""
 
