@@ -86,8 +86,8 @@ Kept: TypeAlias = Twap | Participate | AllOrNone | AtMarket
 class ParentRecord(Record):
     """The stored form of a `Parent`.
 
-    `share` are what it began with and what it was allowed, of a percentage of volume. Before
-    `exchange.money.minimums` these and `filled` can be negative.
+    `share` are what it began with and what it was allowed, of a percentage of volume. In the
+    stored state of an old network, these and `filled` can be negative.
     """
 
     number: Unsigned

@@ -39,7 +39,7 @@ HALT_MS_MAX = 3_600_000  # a longer halt: the genesis is refused
 TIERS_ITEMS_MAX = 10  # more tiers: the genesis is refused
 BUDGETS_ITEMS_MAX = 8  # more budgets: the genesis is refused
 HANDED_BACK_MAX_PPM = 500_000  # refused if traders could get back more than half of the fees
-UNBONDING_DAYS: Final = 21  # from version 9 on
+UNBONDING_DAYS: Final = 21
 UNBONDING_EPOCHS_MAX = 10_000  # a longer wait for a stake: the genesis is refused
 VALIDATOR_DAY_MS_MAX = 86_400_000  # also the default; a longer day: the genesis is refused
 INFLATION_DEFAULT_PPM = 20_000  # of the stake tokens in the exchange, a year
@@ -240,8 +240,8 @@ class StakingGenesis(Record):
     fee_share_ppm     the validators' part of the fees
     unbonding_epochs  how long a stake can still be slashed after its validator was in a set
     day_ms            a shorter day for the limits on changes of the set; see `validator_day_ms`
-    admission         whether, from version 8 on, the operators have to admit each candidate
-    seats             how many voters are elected, from version 9 on
+    admission         whether the operators have to admit each candidate
+    seats             how many voters are elected
     """
 
     later = 3
@@ -345,7 +345,7 @@ class ExchangeGenesis(Record):
 
     @property
     def validator_day_ms(self) -> int:
-        """The day by which changes of the validator set are limited from version 8 on.
+        """The day by which changes of the validator set are limited.
 
         On a development chain it is 0 unless the genesis names one: the limits go by epochs there.
         """

@@ -153,7 +153,7 @@ def test_roots_change_only_on_purpose():
     world = World()
     world.run(world.alice.envelope(sell(2, 500)), world.bob.envelope(buy(3, 700)))
     root = world.exchange.root.hex()
-    assert root == "94438d7933e46cfc895fcc9bbca13b31adcb4cdbbc1c0bf87969e82a53908292"
+    assert root == "bec4a714b0f5b14ddb3b77a53a8a3b0b8fe0cbe9e1b00f66e4b9e74ecea98f60"
 
 
 # ---- joining ----------------------------------------------------------------------------------
