@@ -17,12 +17,8 @@ from outcry.consensus.participation.power import (
     CHANGE_DIVISOR,
     POWER_TOTAL,
     RAMP_SIXTHS,
-    cap_of,
-    entered,
     moved,
     ramp_sixths,
-    raw_power,
-    stepped,
     water_filled,
 )
 from outcry.consensus.participation.records import Candidate, Standing
@@ -50,7 +46,6 @@ class Election:
     standings: Mapping[bytes, Standing]
     released: tuple[bytes, ...]
     reasons: Mapping[bytes, str]
-    median: int
     targets: Mapping[bytes, int]
     moved: int
     moved_max: int
@@ -61,8 +56,7 @@ class _Plan:
     """A set that can come about in one epoch.
 
     `target` is what all should have, `powers` how far the limit lets them get. `moved` is what
-    changes hands: what members that larger entrants displace had, and what others gain over their
-    share of the rest.
+    changes hands: what members gain beyond the power of those that leave or are jailed.
     """
 
     chosen: list[Contender]
@@ -92,19 +86,16 @@ def elect(
     if epoch <= in_force.epoch:
         raise ValueError(f"the set of epoch {in_force.epoch} is in force, not before {epoch}")
     field = sort_out(rules, in_force, standings, candidates, epoch)
-    if any(item.backing is not None for item in candidates):
-        field = by_ballots(field, _old_powers(field, in_force))
+    field = by_ballots(field, _old_powers(field, in_force))
     may_go = may_change and _can_spare(field, in_force, standings, epoch)
     field = _spared(field, in_force) if may_go else _without(field, ())
-    if field.shares is not None:  # a lone member can be replaced only by way of two
-        rules = replace(rules, members_max=max(len(field.shares), len(field.stayers), 2))
     if not field.stayers and not field.entrants:
         return _unchanged(rules, in_force, field, standings, candidates, epoch)
-    able, silent = _able(rules, field), _silent(field, standings)
+    able, silent = _able(field), _silent(field, standings)
     if may_change or not field.stayers:
-        plan = _plan(rules, in_force, field, epoch, able, silent)
+        plan = _plan(in_force, field, epoch, able, silent)
     else:
-        plan = _standstill(rules, in_force, field, epoch)
+        plan = _standstill(in_force, field, epoch)
     members = _members(plan.chosen, plan.powers)
     kept = _remembered(rules, standings, field, plan.chosen, in_force, candidates, epoch)
     return Election(
@@ -112,7 +103,6 @@ def elect(
         kept,
         field.released,
         _reasons(rules, field, plan, able, candidates, silent, epoch),
-        field.median,
         plan.target,
         plan.moved,
         plan.moved_max,
@@ -123,16 +113,12 @@ def elect(
 
 
 def _spared(field: Field, in_force: ValidatorSet) -> Field:
-    """Of the members whose stakes fail, as many go as the limit of change allows, or one; the
-    others stay for now.
+    """Of the failing members, as many go as the limit of change allows, or one; the others stay.
 
-    They are many only when the median has jumped: otherwise a majority that raises its stakes
-    together would put everybody else out at one blow.
+    Otherwise a higher minimum stake, or a cut in seats, could put many out at one blow.
     """
     going: list[Contender] = []
-    power, total = 0, sum(member.power for member in in_force.members)
-    if field.shares is not None:
-        total = sum(_old_powers(field, in_force).values())
+    power, total = 0, sum(_old_powers(field, in_force).values())
     for item in field.failing:
         power += _power(in_force, item) * POWER_TOTAL // total
         if going and power > CHANGE_POWER_MAX:
@@ -146,8 +132,8 @@ def _spared(field: Field, in_force: ValidatorSet) -> Field:
 def _can_spare(
     field: Field, in_force: ValidatorSet, standings: Mapping[bytes, Standing], epoch: int
 ) -> bool:
-    """Whether failing members may go. Under ballots they stay while a quorum depends on them."""
-    if field.shares is None or not field.failing:
+    """Whether failing members may go. They stay while a quorum depends on them."""
+    if not field.failing:
         return True
     after = _spared(field, in_force)
     plan = _handover(field.shares, list(after.stayers), _old_powers(after, in_force), epoch, 0)
@@ -168,11 +154,16 @@ def _without(field: Field, going: Sequence[Contender]) -> Field:
     )
 
 
-def _able(rules: Rules, field: Field) -> list[Contender]:
-    """The entrants for whom there is a place, or a member with a smaller stake."""
-    if len(field.stayers) < rules.members_max:
+def _seats(field: Field) -> int:
+    """The largest size of the next set. A lone member can be replaced only by way of two."""
+    return max(len(field.shares), len(field.stayers), 2)
+
+
+def _able(field: Field) -> list[Contender]:
+    """The entrants for whom there is a place, or a member that has lost."""
+    if len(field.stayers) < _seats(field):
         return list(field.entrants)
-    last = field.stayers[rules.members_max - 1]
+    last = field.stayers[-1]
     return [item for item in field.entrants if item.rank < last.rank]
 
 
@@ -183,7 +174,6 @@ def _silent(field: Field, standings: Mapping[bytes, Standing]) -> frozenset[byte
 
 
 def _plan(
-    rules: Rules,
     in_force: ValidatorSet,
     field: Field,
     epoch: int,
@@ -197,15 +187,15 @@ def _plan(
     an entrant, by their ramps, nobody gains anything until it is known who votes.
     """
     for entering in range(len(entrants), -1, -1):
-        plan = _planned(rules, in_force, field, epoch, entrants[:entering], CHANGE_POWER_MAX)
+        plan = _planned(in_force, field, epoch, entrants[:entering], CHANGE_POWER_MAX)
         if plan is not None and (not field.stayers or _is_safe(plan, silent)):
             return plan
-    return _standstill(rules, in_force, field, epoch)
+    return _standstill(in_force, field, epoch)
 
 
-def _standstill(rules: Rules, in_force: ValidatorSet, field: Field, epoch: int) -> _Plan:
+def _standstill(in_force: ValidatorSet, field: Field, epoch: int) -> _Plan:
     """The plan in which nobody enters, and members gain only what those that go leave behind."""
-    plan = _planned(rules, in_force, field, epoch, (), 0)
+    plan = _planned(in_force, field, epoch, (), 0)
     assert plan is not None  # only entrants can be too many
     return plan
 
@@ -217,44 +207,17 @@ def _is_safe(plan: _Plan, silent: frozenset[bytes]) -> bool:
 
 
 def _planned(
-    rules: Rules,
     in_force: ValidatorSet,
     field: Field,
     epoch: int,
     entering: Sequence[Contender],
     change_max: int,
 ) -> _Plan | None:
-    """What it means if `entering` come in; None if they are too many for the set, or for one epoch.
-
-    `change_max` changes hands, or one validator enters, whichever is more. With nobody who stays
-    there is nobody to protect: the entrants begin at their target.
-    """
-    chosen = largest([*field.stayers, *entering], rules.members_max)
+    """The plan in which `entering` come in; None if they are too many for the set or the epoch."""
+    chosen = largest([*field.stayers, *entering], _seats(field))
     if sum(item.entrant for item in chosen) < len(entering):
         return None
-    old = _old_powers(field, in_force)
-    if field.shares is not None:
-        return _handover(field.shares, chosen, old, epoch, change_max)
-    cap = cap_of(len(chosen))
-    raw = {item.candidate.operator: _raw(item, field, epoch) for item in chosen}
-    kept = {name: power for name, power in old.items() if name in raw}
-    base, target = _base(kept, cap), water_filled(raw, cap)
-    if not kept:
-        return None if old else _Plan(chosen, target, target, 0, change_max)
-    lost = -(-(sum(old.values()) - sum(kept.values())) * POWER_TOTAL // sum(old.values()))
-    moved_max = max(change_max, lost)
-    if lost + moved(base, target) <= moved_max:
-        powers = target
-    elif not entering:
-        powers = stepped(base, target, moved_max - lost)
-    elif len(entering) == 1 and not field.failing:
-        name = entering[0].candidate.operator
-        share = min(target[name], DOUBTFUL_POWER_MAX)
-        moved_max = max(moved_max, lost + share)
-        powers = stepped(entered(base, name, share), target, moved_max - lost - share)
-    else:
-        return None
-    return _Plan(chosen, target, powers, lost + moved(base, powers), moved_max)
+    return _handover(field.shares, chosen, _old_powers(field, in_force), epoch, change_max)
 
 
 def _handover(
@@ -264,10 +227,11 @@ def _handover(
     epoch: int,
     change_max: int,
 ) -> _Plan | None:
-    """The plan under ballots; None if too many of the `chosen` enter for one epoch.
+    """The powers of the `chosen`; None if too many of them enter for one epoch.
 
     The power of a member that goes passes straight to the winners that lack it, and so counts once.
-    `change_max` changes hands, or the power of one seat, whichever is more.
+    `change_max` changes hands, or the power of one seat, whichever is more. With nobody who stays
+    there is nobody to protect, so the entrants begin at their target.
     """
     present = water_filled(old, POWER_TOTAL) if old else {}
     seated = [item.candidate.operator for item in chosen]
@@ -292,21 +256,6 @@ def _old_powers(field: Field, in_force: ValidatorSet) -> dict[bytes, int]:
     """The powers in force of the members that neither leave nor are jailed."""
     members = (*field.stayers, *field.failing)
     return {item.candidate.operator: _power(in_force, item) for item in members}
-
-
-def _base(kept: Mapping[bytes, int], cap: int) -> dict[bytes, int]:
-    """The old powers of those who stay, scaled to the total, under the cap of the new number.
-
-    The fourth and the fifth member make the cap so low that the others cannot hold everything:
-    then all of them are at the cap, and the rest is the entrant's.
-    """
-    if cap * len(kept) < POWER_TOTAL:
-        return dict.fromkeys(kept, cap)
-    return water_filled(kept, cap)
-
-
-def _raw(item: Contender, field: Field, epoch: int) -> int:
-    return raw_power(item.candidate.stake, field.median, item.score, ramp_sixths(item.since, epoch))
 
 
 def _power(in_force: ValidatorSet, item: Contender) -> int:
@@ -361,7 +310,7 @@ def _unchanged(
         for operator, why in field.refusals.items()
     }
     kept = _remembered(rules, standings, field, (), in_force, candidates, epoch)
-    return Election(found, kept, field.released, reasons, field.median, powers, 0, CHANGE_POWER_MAX)
+    return Election(found, kept, field.released, reasons, powers, 0, CHANGE_POWER_MAX)
 
 
 def _remembered(
@@ -421,10 +370,8 @@ def _reasons(
                 reasons[operator] = "waits to enter: the limit of change is used up for now"
             if silent:
                 reasons[operator] += ", or members that do not vote yet are too many"
-        elif field.shares is not None:
-            reasons[operator] = field.graces.get(operator, NOT_ELECTED)
         else:
-            reasons[operator] = f"{len(plan.chosen)} others come first, by stake"
+            reasons[operator] = field.graces.get(operator, NOT_ELECTED)
     return {item.operator: reasons[item.operator] for item in candidates}
 
 
@@ -443,12 +390,9 @@ def _held(rules: Rules, item: Contender, field: Field, plan: _Plan, epoch: int) 
             when = "a closing at which fewer are to go"
         notes.append(f"{field.graces[operator]}: out at {when}")
     sixths = ramp_sixths(item.since, epoch)
-    is_short = field.shares is None or power < field.shares.get(operator, 0)
-    if sixths < RAMP_SIXTHS[-1] and is_short:
+    if sixths < RAMP_SIXTHS[-1] and power < field.shares.get(operator, 0):
         entered = "enters" if item.entrant else f"entered with epoch {item.since}"
         notes.append(f"{entered}: {_SHARES[sixths]} of its power")
-    if field.shares is None and power == cap_of(len(plan.chosen)) < POWER_TOTAL:
-        notes.append(f"held by the cap of {power} parts")
     if power != plan.target[operator]:
         notes.append(
             f"held by the limit of change: {power} parts on the way to {plan.target[operator]}"

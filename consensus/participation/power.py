@@ -1,7 +1,6 @@
-"""How stakes, scores and time in the set become power (docs/internals/participation.md, Power).
+"""The arithmetic of voting power, and the founders' first powers.
 
-    raw = {operator: raw_power(stake, median, score, ramp_sixths(since, epoch))}
-    powers = water_filled(raw, cap_of(len(raw)))
+    powers = water_filled(backing, cap_of(len(backing)))
 
 Powers are integers that add up to `POWER_TOTAL` exactly. All functions are pure, and go by
 operator ids where shares are equal: the order in which validators are named does not matter.
@@ -9,12 +8,10 @@ operator ids where shares are equal: the order in which validators are named doe
 
 from collections.abc import Mapping, Sequence
 
-from outcry.consensus.participation.records import SCORE_ONE
-
 POWER_TOTAL = 1_000_000
 CHANGE_DIVISOR = 12  # a twelfth of the power may change hands in one epoch
-STAKE_FLOOR_PERCENT = 85  # of the median: less has no vote
-STAKE_CEILING_PERCENT = 115  # of the median: more does not count
+STAKE_FLOOR_PERCENT = 85  # of the median: no founder may have less
+STAKE_CEILING_PERCENT = 115  # of the median: more gives a founder no power
 CAP_OF_FOUR = POWER_TOTAL * 30 // 100
 CAP_OF_MORE = POWER_TOTAL * 24 // 100
 RAMP_SIXTHS = (3, 4, 5, 6)  # by epochs since the entry: a half, two thirds, five sixths, all
@@ -24,7 +21,6 @@ FOUNDERS_SINCE = 0  # members from the beginning: there was nobody to ramp up be
 def median_stake(stakes: Sequence[int]) -> int:
     """The lower median: of an even number the smaller of the two in the middle.
 
-    So an attacker who wants to raise it, to push others out, needs more than half of the places.
     Errors: ValueError for none.
     """
     if not stakes:
@@ -33,7 +29,7 @@ def median_stake(stakes: Sequence[int]) -> int:
 
 
 def is_large_enough(stake: int, median: int, stake_min: int) -> bool:
-    """Whether a stake has a vote: never less than the minimum, nor than 0.85 of the median."""
+    """Whether a founder has the minimum stake, and 0.85 of the median."""
     return stake >= stake_min and 100 * stake >= STAKE_FLOOR_PERCENT * median
 
 
@@ -44,15 +40,6 @@ def ramp_sixths(since: int, epoch: int) -> int:
     if epoch < since:
         raise ValueError(f"a member since {since} has no power in {epoch}")
     return RAMP_SIXTHS[min(epoch - since, len(RAMP_SIXTHS) - 1)]
-
-
-def raw_power(stake: int, median: int, score: int, sixths: int) -> int:
-    """min(stake, 1.15 median) * (0.75 + 0.25 score) * ramp, exact in parts of its own; positive.
-
-    The parts are a hundredth of a unit, a quarter of a part of a score, and a sixth.
-    """
-    counted = min(100 * stake, STAKE_CEILING_PERCENT * median)
-    return max(1, counted * (3 * SCORE_ONE + score) * sixths)
 
 
 def cap_of(members: int) -> int:
@@ -92,20 +79,9 @@ def water_filled(raw: Mapping[bytes, int], cap: int) -> dict[bytes, int]:
 def genesis_powers(stakes: Mapping[bytes, int]) -> dict[bytes, int]:
     """The powers of a network's first validators by their operators' stakes: nobody has a score
     yet. Errors: ValueError for no stakes, or one of 0."""
-    median = median_stake(list(stakes.values()))
-    raw = {
-        operator: raw_power(stake, median, SCORE_ONE, RAMP_SIXTHS[-1])
-        for operator, stake in stakes.items()
-    }
+    ceiling = STAKE_CEILING_PERCENT * median_stake(list(stakes.values()))
+    raw = {operator: max(1, min(100 * stake, ceiling)) for operator, stake in stakes.items()}
     return water_filled(raw, cap_of(len(raw)))
-
-
-def entered(base: Mapping[bytes, int], entrant: bytes, power: int) -> dict[bytes, int]:
-    """`entrant` comes in with `power`, and the others of `base` give it in proportion.
-
-    Nobody but the entrant gains, and nobody is left with less than 1.
-    """
-    return _none_without({entrant: power} | apportioned(POWER_TOTAL - power, base))
 
 
 def _none_without(powers: dict[bytes, int]) -> dict[bytes, int]:

@@ -66,8 +66,8 @@ class Candidate:
     """A registration, as the registry shows it when an epoch is closed; `stake` in units.
 
     `leaving` wants out of the set, `unjail` asks to be released. `consensus` and `node` are the
-    keys that are to be in force with the next set. Where ballots elect the set, `backing` is its
-    part of all their weight, 0 if it has lost, and an entrant brings its `score` as an attester.
+    keys that are to be in force with the next set. `backing` is its part of the weight of all
+    ballots, 0 if it has lost, and an entrant brings its `score` as an attester.
     Both are in parts of `SCORE_ONE`.
     """
 
@@ -77,5 +77,5 @@ class Candidate:
     leaving: bool
     unjail: bool
     node: bytes
-    backing: int | None = None
-    score: int | None = None
+    backing: int
+    score: int

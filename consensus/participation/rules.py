@@ -2,8 +2,6 @@
 
 from dataclasses import dataclass
 
-from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX, VALIDATORS_ITEMS_MAX
-
 PPM = 1_000_000
 
 
@@ -11,8 +9,8 @@ PPM = 1_000_000
 class Rules:
     """The parameters of slashing, jailing and eligibility.
 
-    `stake_min` is in units of the stake, slashes in millionths of it, the rest counts epochs,
-    closings and members. Errors: ValueError for what no network can mean.
+    `stake_min` is in units of the stake, slashes in millionths of it, the rest counts epochs and
+    closings. Errors: ValueError for what no network can mean.
     """
 
     stake_min: int
@@ -22,7 +20,6 @@ class Rules:
     jail_idle_epochs: int = 1
     idle_epochs_max: int = 3
     grace_closings: int = 1
-    members_max: int = LEGACY_VALIDATORS_MAX
 
     def __post_init__(self) -> None:
         if self.stake_min < 1:
@@ -33,5 +30,3 @@ class Rules:
             raise ValueError("jail and idleness last at least one epoch")
         if self.grace_closings < 0:
             raise ValueError("grace is zero closings or more")
-        if not 1 <= self.members_max <= VALIDATORS_ITEMS_MAX:
-            raise ValueError(f"a set has 1 to {VALIDATORS_ITEMS_MAX} members")

@@ -188,7 +188,7 @@ class Participation:
             standings=[self._standings[operator] for operator in sorted(self._standings)],
             election=None
             if election is None
-            else ElectionRecord(election.set, list(election.released), election.median),
+            else ElectionRecord(election.set, list(election.released)),
             agreed=_spans(self._agreed_for),
             beacon=self._beacon,
             seeds=self.seeds.record(),
@@ -388,7 +388,6 @@ def _election(
         standings=standings,
         released=tuple(record.released),
         reasons={},
-        median=record.median,
         targets={},
         moved=0,
         moved_max=0,

@@ -70,13 +70,13 @@ class EpochRecord(Record):
 class ElectionRecord(Record):
     """The newest election: the set of the next epoch, and the operators released from jail.
 
-    `median` is that of the members' stakes. The reasons of the others are left out: they are
-    sentences, which may improve, and the next epoch brings new ones.
+    The reasons of the others are left out: they are sentences, which may improve, and the next
+    epoch brings new ones. Only release 0.4.0 and earlier ones stored a `median`; nothing reads it.
     """
 
     members: ValidatorSet
     released: list[Bytes20]
-    median: Unsigned
+    median: Unsigned = 0
 
 
 class SpanRecord(Record):

@@ -6,17 +6,15 @@ idleness      three epochs in a row without a vote jail, and one jails who has j
               nothing less does
 punishment    five percent for each epoch with a contradiction, and eight epochs of jail
 jail          nobody in jail is in a set, and it ends when it was served and release was asked for
-queue         of those who may enter, the ones who have waited longest come first
 quorum        entrants, and members that did not vote, stay below a third; where they do not, by
               others leaving, nobody enters or gains
-eligibility   0.85 of the median of the set in force; members that are below it go after one
-              closing of grace, the smallest first, one or a twelfth of the power at a time
-members-max   at most 32
+eligibility   the minimum stake; members that are below it go after one closing of grace, one or a
+              twelfth of the power at a time, unless a quorum needs them
 places        who stays keeps its place
-powers        the target is min(stake, 1.15 median) * (0.75 + 0.25 Q), ramped
+powers        the target is a share by backing under the cap, half of it at first, and all of it
+              after three epochs
 power-total   powers add up to exactly the total
-power-cap     nobody has more than min(1.5 / n, 0.24)
-change-limit  a twelfth of the power changes hands in an epoch, or one validator enters
+change-limit  a twelfth of the power changes hands in an epoch, or one seat
 weights       rewards go by power times quality, to nobody in jail
 """
 
@@ -33,8 +31,7 @@ from tests.mutants.engines import Finding
 
 ONE = 10**9
 TOTAL = 1_000_000
-STAKE_MIN = 1_000
-MEMBERS_MAX = 32
+STAKE_MIN = 850_000
 WEIGHTS = {"vote": 30, "propose": 20, "report": 20, "open": 15, "store": 10, "oracle": 5}
 SMOOTHED = {"propose": (1, 2), "store": (1, 1)}  # what is added to hits and chances
 BETRAYED = {Slot.PROPOSAL: "propose", Slot.REPORT: "report"}  # by other slots: the vote
@@ -62,7 +59,6 @@ class Invariants:
     _silent: dict[bytes, int] = field(default_factory=lambda: defaultdict(int))
     _small: dict[bytes, int] = field(default_factory=dict)
     _jailed: dict[bytes, int] = field(default_factory=dict)
-    _waits: dict[bytes, int] = field(default_factory=dict)
     _since: dict[bytes, int] = field(default_factory=dict)
 
     def judge(self, closing: Closing) -> Finding | None:
@@ -75,13 +71,10 @@ class Invariants:
             "weights": self._weights,
             "jail": self._jail,
             "eligibility": self._eligibility,
-            "members-max": self._members_max,
             "places": self._places,
             "powers": self._powers,
             "power-total": self._total,
-            "power-cap": self._cap,
             "change-limit": self._change,
-            "queue": self._queue,
             "quorum": self._quorum,
         }
         for name, invariant in invariants.items():
@@ -107,7 +100,7 @@ class Invariants:
             if abs(found - new) > 1:
                 yield f"{_name(operator)} went from {old} to {found} with quality {aim}"
         for member in closing.election.set.members:
-            start = min(ONE // 2, _score_in(closing.judgement.standings, member.operator))
+            start = next(one.score for one in closing.candidates if one.operator == member.operator)
             entered = closing.in_force.member(member.operator) is None
             if entered and closing.election.standings[member.operator].score != start:
                 yield f"{_name(member.operator)} does not begin with {start}"
@@ -180,28 +173,30 @@ class Invariants:
     def _eligibility(self, closing: Closing) -> Iterator[str]:
         in_force, elected = closing.in_force, closing.election.set
         wanted, failing = [], []
-        stakes = sorted(c.stake for c in closing.candidates if in_force.member(c.operator))
-        median = max(STAKE_MIN, stakes[(len(stakes) - 1) // 2])
         for item in closing.candidates:
             operator = item.operator
             stays = in_force.member(operator) is not None
             stays = stays and operator not in closing.election.released
-            small = item.stake < STAKE_MIN or item.stake < Fraction(85, 100) * median
+            small = item.stake < STAKE_MIN
             self._small[operator] = self._small.get(operator, 0) + 1 if small and stays else 0
             is_out = item.leaving or operator in self._jailed
             is_in = elected.member(operator) is not None and not self._is_empty(closing)
             if (is_out or (small and not stays)) and is_in:
-                yield f"{_name(operator)} is in with {item.stake} at a median of {median}"
+                yield f"{_name(operator)} is in with {item.stake}"
             if stays and not is_out:
                 (failing if self._small[operator] > 1 else wanted).append(item)
         missing = [item for item in wanted if elected.member(item.operator) is None]
-        if missing and len(elected.members) < MEMBERS_MAX:
-            yield f"{_name(missing[0].operator)} is out with {missing[0].stake} at {median}"
-        yield from _failing(closing, failing, bool(wanted))
+        if missing:
+            yield f"{_name(missing[0].operator)} is out with {missing[0].stake}"
+        is_needed = not wanted or any(self._is_unproven(closing, one.operator) for one in wanted)
+        yield from _failing(closing, failing, is_needed=is_needed)
 
-    def _members_max(self, closing: Closing) -> Iterator[str]:
-        if len(closing.election.set.members) > MEMBERS_MAX:
-            yield f"{len(closing.election.set.members)} members"
+    def _is_eligible(self, item: Candidate) -> bool:
+        has_stake = item.stake >= STAKE_MIN or self._small[item.operator] == 1
+        return has_stake and not item.leaving and item.operator not in self._jailed
+
+    def _is_unproven(self, closing: Closing, operator: bytes) -> bool:
+        return bool(self._silent[operator]) or closing.members.member(operator) is None
 
     def _places(self, closing: Closing) -> Iterator[str]:
         for member in closing.election.set.members:
@@ -212,73 +207,43 @@ class Invariants:
     # ---- with how much ------------------------------------------------------------------------
 
     def _powers(self, closing: Closing) -> Iterator[str]:
-        """Targets below the cap share what the capped ones leave, in proportion."""
-        if self._is_empty(closing):
-            return
-        election, epoch = closing.election, closing.election.set.epoch
-        stakes = {item.operator: item.stake for item in closing.candidates}
-        raw: dict[bytes, Fraction] = {}
+        """Where the cap does not yield, each target is the due part of a share, or more."""
+        election, epoch, stay = closing.election, closing.election.set.epoch, _staying(closing)
         for member in election.set.members:
-            operator = member.operator
-            stays = closing.in_force.member(operator) and operator not in election.released
-            if not stays:
-                self._since[operator], self._silent[operator] = epoch, 0
-            age = epoch - self._since[operator] if operator in self._since else 3
-            counted = min(Fraction(stakes[operator]), Fraction(115, 100) * election.median)
-            score = Fraction(election.standings[operator].score, ONE)
-            raw[operator] = counted * (3 + score) * min(3 + age, 6)
-        cap = _cap(len(raw))
-        below = {
-            operator: weight for operator, weight in raw.items() if election.targets[operator] < cap
+            if member.operator not in stay:
+                self._since[member.operator], self._silent[member.operator] = epoch, 0
+        backing = {
+            one.operator: one.backing for one in closing.candidates if self._is_eligible(one)
         }
-        rest = TOTAL - cap * (len(raw) - len(below))
-        for operator, weight in below.items():
-            share = rest * weight / sum(below.values())
-            if abs(election.targets[operator] - share) > 1:
-                yield f"{_name(operator)} is to have {election.targets[operator]}, not {share}"
+        shares = _under_cap(backing, _cap(len(backing)))
+        lifts = (share * ONE / (TOTAL * backing[name]) for name, share in shares.items())
+        is_lifted = len(set(shares.values()) & {_cap(len(backing))}) and max(lifts) > 1.1
+        if self._is_empty(closing) or is_lifted:
+            return
+        is_growing = len(stay) == len(closing.in_force.members)
+        for operator in shares.keys() & election.targets.keys():
+            age = epoch - self._since[operator] if operator in self._since else 3
+            due, target = shares[operator] * min(3 + age, 6) / 6, election.targets[operator]
+            if not age:
+                due = min(due, _cap(5))
+            if target < due - ROUNDING_PARTS or (is_growing and not age and target > due + 1):
+                yield f"{_name(operator)} is to have {target}, not {float(due):.0f}"
 
     def _total(self, closing: Closing) -> Iterator[str]:
         total = sum(member.power for member in closing.election.set.members)
         if total != TOTAL:
             yield f"the powers add up to {total}"
 
-    def _cap(self, closing: Closing) -> Iterator[str]:
-        members = closing.election.set.members
-        for member in members:
-            if member.power > _cap(len(members)):
-                yield f"{_name(member.operator)} has {member.power} of {len(members)}"
-
-    def _queue(self, closing: Closing) -> Iterator[str]:
-        election, members = closing.election, closing.election.set.members
-        if len(members) == MEMBERS_MAX:
-            return  # then stakes decide who is among the largest
-        stay = _staying(closing)
-        entered = {m.operator for m in members if m.operator not in stay}
-        waiting = {
-            item.operator
-            for item in closing.candidates
-            if election.reasons[item.operator].startswith("waits to enter")
-        }
-        self._waits = {
-            name: self._waits.get(name, election.set.epoch) for name in entered | waiting
-        }
-        longest = min((self._waits[name] for name in waiting), default=election.set.epoch)
-        for name in entered:
-            if self._waits.pop(name) > longest:
-                yield f"{_name(name)} enters before one that has waited since {longest}"
-
     def _quorum(self, closing: Closing) -> Iterator[str]:
         members, stay = closing.election.set.members, _staying(closing)
         doubtful = sum(
             member.power
             for member in members
-            if member.operator not in stay
-            or self._silent[member.operator]
-            or closing.members.member(member.operator) is None
+            if member.operator not in stay or self._is_unproven(closing, member.operator)
         )
         if 3 * doubtful < TOTAL or not stay:
             return
-        gained, entrants = _gained(closing, stay)
+        gained, entrants = _gained(closing, self._old(closing))
         if entrants or gained > len(members):
             yield f"{doubtful} may not vote, {len(entrants)} enter, {float(gained):.0f} are gained"
 
@@ -286,12 +251,22 @@ class Invariants:
         election, stay = closing.election, _staying(closing)
         if not stay:
             return
-        gained, entrants = _gained(closing, stay)
-        limit = TOTAL // 12
-        if len(entrants) == 1:
-            limit = max(limit, election.targets[entrants[0].operator])
+        gained, entrants = _gained(closing, self._old(closing))
+        old = self._old(closing)
+        seats = [
+            *(old[name] for name in old.keys() - stay),
+            *(election.targets[one.operator] for one in entrants),
+        ]
+        limit = max([Fraction(TOTAL, 12), *seats])
         if gained > limit + len(election.set.members):
             yield f"{float(gained):.0f} change hands, {len(entrants)} enter"
+
+    def _old(self, closing: Closing) -> dict[bytes, Fraction]:
+        """The powers of the members that neither leave nor are jailed, scaled to the total."""
+        out = {item.operator for item in closing.candidates if item.leaving}
+        out.update(self._jailed, closing.election.released)
+        members = (item for item in closing.in_force.members if item.operator not in out)
+        return _under_cap({item.operator: item.power for item in members}, TOTAL)
 
 
 def _staying(closing: Closing) -> dict[bytes, int]:
@@ -304,23 +279,24 @@ def _staying(closing: Closing) -> dict[bytes, int]:
     }
 
 
-def _gained(closing: Closing, stay: Mapping[bytes, int]) -> tuple[Fraction, list[Member]]:
+def _gained(closing: Closing, base: Mapping[bytes, Fraction]) -> tuple[Fraction, list[Member]]:
     """How much power changes hands beside that of those who go, and who enters."""
     members = closing.election.set.members
-    base = _under_cap(stay, _cap(len(members)))
     gains = (member.power - base.get(member.operator, Fraction(0)) for member in members)
-    entrants = [member for member in members if member.operator not in stay]
+    entrants = [member for member in members if member.operator not in base]
     return sum((gain for gain in gains if gain > 0), Fraction(0)), entrants
 
 
-def _failing(closing: Closing, failing: Sequence[Candidate], others: bool) -> Iterator[str]:
+def _failing(closing: Closing, failing: Sequence[Candidate], *, is_needed: bool) -> Iterator[str]:
     """Of those too small for too long the smallest go, one or a twelfth of the power, not all."""
     elected = closing.election.set
     gone = [item for item in failing if elected.member(item.operator) is None]
     kept = [item for item in failing if elected.member(item.operator) is not None]
-    if kept and not gone and (others or len(kept) > 1):
+    if kept and not gone and not is_needed:
         yield f"{_name(kept[0].operator)} stays with {kept[0].stake} in spite of its grace"
-    if kept and max((item.stake for item in gone), default=0) > min(item.stake for item in kept):
+    is_displaced = len(elected.members) > len(_staying(closing))  # by a draw
+    largest = max((item.stake for item in gone), default=0)
+    if kept and not is_displaced and largest > min(item.stake for item in kept):
         yield "larger stakes go, and smaller ones stay"
     powers = [member.power for item in gone if (member := closing.in_force.member(item.operator))]
     if len(gone) > 1 and sum(powers) > TOTAL // 12:
@@ -342,15 +318,10 @@ def _quality_of(measured: Measurement, operator: bytes) -> float:
     return math.exp(logs / sum(WEIGHTS[name] for name in shares))
 
 
-def _score_in(standings: Mapping[bytes, Standing], operator: bytes) -> int:
-    found = standings.get(operator)
-    return ONE // 2 if found is None else found.score
-
-
 def _cap(members: int) -> int:
     if members < 5:
         return 300_000 if members == 4 else TOTAL
-    return min(3 * TOTAL // (2 * members), 240_000)
+    return 240_000
 
 
 def _under_cap(powers: Mapping[bytes, int], cap: int) -> dict[bytes, Fraction]:

@@ -62,7 +62,9 @@ def measure_recomputation(blocks: int = EPOCH_BLOCKS) -> Recomputation:
     ]
     in_force = ValidatorSet(1, members, marked_seed())
     candidates = [
-        Candidate(_operator(number), _key(number), _STAKE, False, False, b"", _backing(number))
+        Candidate(
+            _operator(number), _key(number), _STAKE, False, False, b"", _backing(number), SCORE_ONE
+        )
         for number in range(2 * SEATS)
     ]
     made = _blocks(blocks)

@@ -70,7 +70,7 @@ class Registration:
     node: bytes
     awaits_admission: bool = False
     backing: int = 0
-    score: int | None = None
+    score: int = 0
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,7 +3,7 @@
 import dataclasses
 
 from outcry.consensus.participation import Measurement, Pace, PaceRecord, Tally, elect, judge
-from tests.consensus.participation.registry import RULES, founded, operator, power
+from tests.consensus.participation.registry import RULES, counted, founded, operator, power
 
 EPOCH_MS = 3_600_000
 DUE = 50
@@ -80,8 +80,8 @@ class Network:
                 item = self.candidates[verdict.operator]
                 left = item.stake - item.stake * verdict.slash_ppm // 1_000_000
                 self.candidates[verdict.operator] = dataclasses.replace(item, stake=left)
-        candidates = list(self.candidates.values())
-        given = self.rules, self.sets[self.epoch], judgement.standings, candidates
+        known = self.sets[self.epoch], judgement.standings
+        given = self.rules, *known, counted(*known, self.candidates.values(), self.rules)
         election = self.pace.elect(*given, EPOCH_MS) if self.pace else elect(*given, self.epoch + 1)
         self.elections.append(election)
         self.standings = election.standings

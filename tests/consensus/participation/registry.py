@@ -1,13 +1,17 @@
 """Operators, candidates and sets for tests of participation: small, and told apart by a number."""
 
+import dataclasses
+
 from hypothesis import strategies as st
 from msgspec import structs
 
 from outcry.consensus import participation
-from outcry.primitives.validator_set import Member, ValidatorSet, check_validator_set
+from outcry.primitives.election.scores import weight_of
+from outcry.primitives.validator_set import Member, ValidatorSet, check_validator_set, marked_seed
 
 STAKE = 1_000_000
 RULES = participation.Rules(stake_min=1_000)
+SEATS = 32
 FULL = participation.SCORE_ONE
 
 
@@ -21,7 +25,23 @@ def key(number):
 
 def candidate(number, stake=STAKE, **given):
     given = {"leaving": False, "unjail": False, "consensus": key(number), "node": b""} | given
+    given = {"backing": 0, "score": participation.SCORE_START} | given
     return participation.Candidate(operator=operator(number), stake=stake, **given)
+
+
+def counted(in_force, known, candidates, rules=RULES):
+    """The candidates with the backing that they get if each one approves only itself."""
+    weights = {}
+    for item in candidates:
+        held = known.get(item.operator) or participation.first_standing(item.operator)
+        is_member = in_force.member(item.operator) is not None
+        is_free = not held.jailed_until or (item.unjail and held.jailed_until <= in_force.epoch + 1)
+        if is_free and not item.leaving and (is_member or item.stake >= rules.stake_min):
+            weights[item.operator] = weight_of(item.stake, held.score if is_member else item.score)
+    ranked = sorted(weights, key=lambda name: (-weights[name], not in_force.member(name), name))
+    total = max(1, sum(weights.values()))
+    backing = {name: max(1, FULL * weights[name] // total) for name in ranked[:SEATS]}
+    return [dataclasses.replace(one, backing=backing.get(one.operator, 0)) for one in candidates]
 
 
 def standing(number, score=FULL, idle=0, below=0, jailed_until=0, waits=0):
@@ -62,8 +82,9 @@ def place(found, number):
 
 def elected(in_force, known, candidates, rules=RULES):
     """The election for the next epoch; what must hold for any election is asserted."""
+    candidates = counted(in_force, known, candidates, rules)
     election = participation.elect(rules, in_force, known, candidates, in_force.epoch + 1)
-    check_validator_set(election.set)
+    check_validator_set(structs.replace(election.set, seed=marked_seed()))
     return election
 
 

@@ -5,7 +5,7 @@ import dataclasses
 
 import pytest
 
-from outcry.consensus.participation import CHANGE_POWER_MAX, POWER_TOTAL, SCORE_START, cap_of, elect
+from outcry.consensus.participation import CHANGE_POWER_MAX, POWER_TOTAL, SCORE_START, elect
 from outcry.consensus.participation.power import moved
 from outcry.primitives import codec
 from outcry.primitives.validator_set import Member, ValidatorSet, decode_validator_set
@@ -42,41 +42,16 @@ def changed(candidates, number, **given):
 # ---- who may be in ----------------------------------------------------------------------------
 
 
-def test_a_candidate_with_a_vote_worth_of_stake_enters():
-    election = elected(founded(5), of_score(range(5)), roster(6, n5=STAKE * 85 // 100))
+def test_a_candidate_with_the_minimum_stake_enters():
+    election = elected(founded(5), of_score(range(5)), roster(6, n5=RULES.stake_min))
     assert numbers(election.set) == {0, 1, 2, 3, 4, 5}
 
 
-def test_a_candidate_below_085_of_the_median_does_not_enter():
-    election = elected(founded(5), of_score(range(5)), roster(6, n5=STAKE * 85 // 100 - 1))
-    assert numbers(election.set) == {0, 1, 2, 3, 4}
-    assert "below 0.85 of the median" in election.reasons[operator(5)]
-
-
-def test_a_candidate_below_the_minimum_does_not_enter_whatever_the_median():
+def test_a_candidate_below_the_minimum_does_not_enter():
     small = [candidate(number, 1_000) for number in range(5)] + [candidate(5, 999)]
     election = elected(founded(5), of_score(range(5)), small)
     assert 5 not in numbers(election.set)
     assert "below the minimum" in election.reasons[operator(5)]
-
-
-def test_the_median_is_that_of_the_set_in_force_not_of_all_candidates():
-    sybils = [candidate(100 + number, 1_000) for number in range(50)]
-    election = elected(founded(5), of_score(range(5)), roster(5) + sybils)
-    assert election.median == STAKE
-    assert numbers(election.set) == {0, 1, 2, 3, 4}
-    giants = [candidate(100 + number, 9 * STAKE) for number in range(50)]
-    election = elected(founded(5), of_score(range(5)), roster(5) + giants)
-    assert election.median == STAKE
-    assert {0, 1, 2, 3, 4} <= numbers(election.set)
-
-
-def test_the_median_counts_present_stakes_of_members_that_leave_too():
-    candidates = [candidate(number, STAKE + 10_000 * number) for number in range(5)]
-    leaving = changed(candidates, 0, leaving=True)
-    assert elected(founded(5), {}, candidates).median == STAKE + 20_000
-    assert elected(founded(5), {}, leaving).median == STAKE + 20_000
-    assert elected(founded(5), {}, candidates[1:]).median == STAKE + 20_000, "lower of four"
 
 
 def test_a_member_that_leaves_is_out_of_the_next_set():
@@ -90,7 +65,7 @@ def test_a_member_without_a_registration_is_out_of_the_next_set():
 
 
 def test_a_member_with_too_small_a_stake_has_one_closing_of_grace():
-    candidates = roster(5, n4=STAKE * 80 // 100)
+    candidates = roster(5, n4=RULES.stake_min - 1)
     first = elected(founded(5), of_score(range(5)), candidates)
     assert 4 in numbers(first.set)
     assert first.standings[operator(4)].below == 1
@@ -100,7 +75,7 @@ def test_a_member_with_too_small_a_stake_has_one_closing_of_grace():
 
 
 def test_a_member_that_tops_up_in_time_gets_its_grace_back():
-    candidates = roster(5, n4=STAKE * 80 // 100)
+    candidates = roster(5, n4=RULES.stake_min - 1)
     first = elected(founded(5), of_score(range(5)), candidates)
     topped = elected(first.set, first.standings, roster(5))
     assert topped.standings[operator(4)].below == 0
@@ -109,15 +84,8 @@ def test_a_member_that_tops_up_in_time_gets_its_grace_back():
 
 
 def test_an_entrant_has_no_grace():
-    election = elected(founded(5), of_score(range(6)), roster(6, n5=STAKE * 80 // 100))
+    election = elected(founded(5), of_score(range(6)), roster(6, n5=RULES.stake_min - 1))
     assert 5 not in numbers(election.set)
-
-
-def test_grace_covers_the_minimum_too():
-    candidates = [candidate(number, 1_000) for number in range(4)] + [candidate(4, 999)]
-    first = elected(founded(5), of_score(range(5)), candidates)
-    assert 4 in numbers(first.set)
-    assert 4 not in numbers(elected(first.set, first.standings, candidates).set)
 
 
 # ---- jail -------------------------------------------------------------------------------------
@@ -156,7 +124,7 @@ def test_who_asks_in_time_is_released_and_enters_like_a_newcomer():
 
 def test_a_release_does_not_need_a_vacancy():
     known = of_score(range(5)) | standings(standing(7, jailed_until=2))
-    election = elected(founded(5), known, [*roster(5), candidate(7, 5_000, unjail=True)])
+    election = elected(founded(5), known, [*roster(5), candidate(7, 500, unjail=True)])
     assert election.released == (operator(7),)
     assert 7 not in numbers(election.set)
     assert election.standings[operator(7)].jailed_until == 0
@@ -180,12 +148,10 @@ def test_a_jailed_member_whose_set_was_never_replaced_returns_as_an_entrant_on_i
 # ---- scores -----------------------------------------------------------------------------------
 
 
-def test_who_comes_back_keeps_the_lower_of_its_score_and_the_start():
-    known = of_score(range(5)) | standings(standing(7, FULL), standing(8, 100_000_000))
-    returned, after = run(founded(5), known, [*roster(5), candidate(7), candidate(8)], 2)
-    assert {7, 8} <= numbers(returned)
-    assert after[operator(7)].score == SCORE_START
-    assert after[operator(8)].score == 100_000_000
+def test_an_entrant_brings_its_score_as_an_attester():
+    known = of_score(range(5)) | standings(standing(7, FULL))
+    election = elected(founded(5), known, [*roster(5), candidate(7, score=FULL // 10)])
+    assert election.standings[operator(7)].score == FULL // 10
 
 
 def test_a_member_keeps_its_score_through_an_election():
@@ -208,21 +174,14 @@ def test_an_entrant_starts_at_half_and_has_all_of_it_three_epochs_later():
     for _ in range(5):
         election = elected(found, known, roster(16))
         found, known = election.set, election.standings
-        shares.append(power(found, 15) / power(found, 0))
+        shares.append(16 * power(found, 15) / POWER_TOTAL)
     assert shares == pytest.approx([1 / 2, 2 / 3, 5 / 6, 1, 1], abs=1e-4)
-
-
-def test_stake_above_the_ceiling_gives_no_power():
-    found, _ = run(founded(16), of_score(range(16)), roster(16, n0=50 * STAKE), 3)
-    at, _ = run(founded(16), of_score(range(16)), roster(16, n0=STAKE * 115 // 100), 3)
-    assert found == at
 
 
 def test_nobody_is_above_the_cap():
     known = of_score([0]) | of_score(range(1, 5), FULL // 100)
     election = elected(founded(5), known, roster(5, n0=STAKE * 115 // 100))
     assert power(election.set, 0) == 240_000
-    assert "held by the cap of 240000 parts" in election.reasons[operator(0)]
 
 
 def test_several_enter_in_one_epoch_while_a_twelfth_is_enough_for_them():
@@ -230,8 +189,8 @@ def test_several_enter_in_one_epoch_while_a_twelfth_is_enough_for_them():
     known = of_score(range(24), SCORE_START)
     election = elected(found, known, roster(40))
     entered = len(election.set.members) - 24
-    # k entrants at half power take k / (48 + k): four take a thirteenth, five a tenth.
-    assert entered == 4
+    # An entrant takes half of one of 32 shares: five of them take 7.8%, and six 9.4%.
+    assert entered == 5
     assert election.moved <= CHANGE_POWER_MAX
     waiting = [number for number in range(24, 40) if number not in numbers(election.set)]
     for number in waiting:
@@ -239,27 +198,11 @@ def test_several_enter_in_one_epoch_while_a_twelfth_is_enough_for_them():
 
 
 def test_one_enters_even_where_it_takes_more_than_a_twelfth():
-    election = elected(founded(5), of_score(range(5), SCORE_START), roster(9))
-    assert len(election.set.members) == 6
-    entrant = (numbers(election.set) - set(range(5))).pop()
-    assert power(election.set, entrant) == pytest.approx(POWER_TOTAL / 11, abs=1)
+    election = elected(founded(4), of_score(range(4), SCORE_START), roster(5))
+    assert len(election.set.members) == 5
+    entrant = (numbers(election.set) - set(range(4))).pop()
+    assert power(election.set, entrant) == pytest.approx(POWER_TOTAL / 10, abs=1)
     assert election.moved == election.moved_max == power(election.set, entrant)
-
-
-def test_where_one_entrant_takes_more_than_a_twelfth_nothing_else_moves():
-    found = founded(5, powers=[240_000, 240_000, 200_000, 180_000, 140_000])
-    election = elected(found, of_score(range(5), SCORE_START), roster(6))
-    entrant = power(election.set, 5)
-    assert entrant == election.targets[operator(5)] == election.moved == election.moved_max
-    assert entrant > CHANGE_POWER_MAX
-    for number, before in enumerate([240_000, 240_000, 200_000, 180_000, 140_000]):
-        wanted = before * (POWER_TOTAL - entrant) / POWER_TOTAL
-        assert power(election.set, number) == pytest.approx(wanted, abs=1)
-
-
-def test_the_largest_stake_enters_first():
-    stakes = {f"n{number}": STAKE + number for number in range(5, 9)}
-    assert numbers(elected(founded(5), {}, roster(9, **stakes)).set) == {0, 1, 2, 3, 4, 8}
 
 
 def test_a_swing_of_scores_is_spread_over_several_epochs():
@@ -300,30 +243,29 @@ def test_exits_are_exempt_from_the_limit():
 
 
 @pytest.mark.parametrize("count", [1, 2, 3, 4])
-def test_a_small_network_grows_by_one_at_a_time_under_the_cap_of_its_new_size(count):
+def test_a_small_network_grows_by_one_at_a_time(count):
     election = elected(founded(count), of_score(range(count)), roster(count + 3))
     assert len(election.set.members) == count + 1
-    assert max(election.set.powers()) <= cap_of(count + 1)
     assert election.moved <= election.moved_max
 
 
 # ---- thirty-two -------------------------------------------------------------------------------
 
 
-def test_the_set_holds_the_32_largest_stakes_in_the_end():
-    stakes = {f"n{number}": STAKE + number for number in range(36)}
-    found, _ = run(founded(32), of_score(range(36)), roster(36, **stakes), 6)
+def test_the_set_holds_the_winners_in_the_end():
+    stakes = {f"n{number}": STAKE + 100 * number for number in range(36)}
+    found, _ = run(founded(32), of_score(range(36), SCORE_START), roster(36, **stakes), 6)
     assert numbers(found) == set(range(4, 36))
 
 
-def test_of_equal_stakes_the_member_stays():
+def test_a_candidate_that_has_lost_stays_out():
     election = elected(founded(32), of_score(range(32)), roster(40))
     assert numbers(election.set) == set(range(32))
-    assert election.reasons[operator(35)] == "32 others come first, by stake"
+    assert election.reasons[operator(35)] == "the ballots do not elect it"
 
 
 def test_displacing_members_counts_as_change():
-    stakes = {f"n{number}": STAKE + 1 for number in range(32, 40)}
+    stakes = {f"n{number}": 2 * STAKE for number in range(32, 40)}
     election = elected(founded(32), of_score(range(32)), roster(40, **stakes))
     new = numbers(election.set) - set(range(32))
     assert len(election.set.members) == 32
@@ -341,12 +283,6 @@ def test_no_operator_id_wins_a_tie_in_every_epoch():
         election = elected(founded(5, epoch), {}, roster(9))
         winners |= numbers(election.set) - set(range(5))
     assert winners == {5, 6, 7, 8}
-
-
-def test_one_more_unit_of_stake_wins_any_tie():
-    for epoch in range(1, 10):
-        found = elected(founded(5, epoch), {}, roster(9, n7=STAKE + 1)).set
-        assert numbers(found) == {0, 1, 2, 3, 4, 7}
 
 
 # ---- places, keys -----------------------------------------------------------------------------
@@ -391,7 +327,7 @@ def test_who_is_neither_registered_nor_a_member_nor_jailed_is_forgotten():
 
 
 def test_registering_alone_takes_no_memory():
-    sybils = [candidate(100 + number, 5_000) for number in range(50)]
+    sybils = [candidate(100 + number, 500) for number in range(50)]
     election = elected(founded(5), of_score(range(5)), roster(5) + sybils)
     assert len(election.standings) == 5
     assert len(election.reasons) == 55

@@ -245,7 +245,6 @@ def test_the_order_of_what_comes_in_does_not_matter(order, offences):
         {"jail_idle_epochs": 0},
         {"idle_epochs_max": 0},
         {"grace_closings": -1},
-        {"members_max": 65},
     ],
 )
 def test_rules_that_no_network_can_mean_are_an_error(wrong):

@@ -3,7 +3,7 @@
 import pytest
 
 from outcry.consensus import Slot
-from outcry.consensus.participation import CHANGE_POWER_MAX, POWER_TOTAL, Conviction
+from outcry.consensus.participation import CHANGE_POWER_MAX, POWER_TOTAL, Conviction, Rules
 from tests.consensus.participation.network import EPOCH_MS, SHIRKING, SILENT, Network
 from tests.consensus.participation.registry import STAKE, candidate, key, numbers, operator
 
@@ -139,10 +139,11 @@ def test_moving_scores_do_not_delay_an_entrant():
     assert sizes(network) == [5, 5, 6]
 
 
-def test_a_raised_median_removes_one_member_a_day_after_a_day_of_grace():
+def test_a_higher_minimum_stake_removes_one_member_a_day_after_a_day_of_grace():
     network = network_of(7)
-    for number in range(4):
-        network.change(number, stake=STAKE * 6 // 5)
+    network.rules = Rules(stake_min=STAKE)
+    for number in range(4, 7):
+        network.change(number, stake=STAKE - 1)
     network.run(2 * DAY + 1)
     assert sizes(network) == [7] * DAY + [6] * DAY + [5]
     assert f"the last of {DAY} more closings" in network.elections[0].reasons[operator(6)]

@@ -27,7 +27,7 @@ def test_the_tables_are_fresh(script):
 
 def test_a_stale_table_is_noticed_and_written_anew(script):
     text = script.PAGE.read_text()
-    stale = text.replace("| 7 | 2.8 | 3.7 | 9.9 |", "| 7 | 2.8 | 3.7 | 9.8 |")
+    stale = text.replace("| 7 | 2.9 | 3.9 | 7.7 |", "| 7 | 2.9 | 3.9 | 7.8 |")
     assert stale != text
     assert script.page_with_tables(stale) == text
 

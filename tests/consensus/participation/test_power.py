@@ -7,19 +7,17 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.consensus.participation import POWER_TOTAL, SCORE_ONE, cap_of, genesis_powers
+from outcry.consensus.participation import POWER_TOTAL, cap_of, genesis_powers
 from outcry.consensus.participation.power import (
     apportioned,
-    entered,
     is_large_enough,
     median_stake,
     moved,
     ramp_sixths,
-    raw_power,
     stepped,
     water_filled,
 )
-from tests.consensus.participation.registry import STAKE, operator, scores
+from tests.consensus.participation.registry import STAKE, operator
 
 raws = st.lists(st.integers(1, 10**18), min_size=1, max_size=32).map(
     lambda values: {operator(number): value for number, value in enumerate(values)}
@@ -114,36 +112,6 @@ def test_what_cannot_fit_is_an_error():
         water_filled(raw | {operator(0): 0}, POWER_TOTAL)
 
 
-def test_power_counts_stake_only_up_to_the_ceiling():
-    at = raw_power(STAKE * 115 // 100, STAKE, SCORE_ONE, 6)
-    assert raw_power(50 * STAKE, STAKE, SCORE_ONE, 6) == at
-    assert at * 100 == raw_power(STAKE, STAKE, SCORE_ONE, 6) * 115
-    assert raw_power(STAKE * 90 // 100, STAKE, SCORE_ONE, 6) * 115 == at * 90
-
-
-def test_a_score_of_nothing_costs_a_quarter_of_the_power():
-    full, none = (raw_power(STAKE, STAKE, score, 6) for score in (SCORE_ONE, 0))
-    assert none * 4 == full * 3
-
-
-@given(
-    st.integers(STAKE * 85 // 100, 9 * STAKE),
-    st.integers(STAKE * 85 // 100, 9 * STAKE),
-    scores,
-    scores,
-)
-def test_two_full_powers_differ_by_at_most_the_ratio_of_the_protocol(one, other, first, second):
-    high, low = (raw_power(one, STAKE, first, 6), raw_power(other, STAKE, second, 6))
-    assert Fraction(high, low) <= Fraction(115, 85) / Fraction(75, 100) < Fraction(181, 100)
-
-
-@given(st.integers(0, 3 * STAKE), scores, st.integers(0, STAKE), st.integers(0, SCORE_ONE))
-def test_raw_power_is_monotone_in_stake_and_score(stake, score, more, better):
-    score_up = min(SCORE_ONE, score + better)
-    assert raw_power(stake + more, STAKE, score, 6) >= raw_power(stake, STAKE, score, 6) >= 1
-    assert raw_power(stake, STAKE, score_up, 6) >= raw_power(stake, STAKE, score, 6)
-
-
 def test_the_ramp_takes_three_epochs():
     assert [ramp_sixths(7, epoch) for epoch in (7, 8, 9, 10, 11, 50)] == [3, 4, 5, 6, 6, 6]
 
@@ -204,16 +172,6 @@ def test_a_step_goes_exactly_as_far_as_it_may_and_stays_between(raw, data, limit
     for name in raw:
         low, high = sorted((base[name], target[name]))
         assert low <= found[name] <= high
-
-
-@given(raws, st.integers(1, POWER_TOTAL // 3))
-def test_nobody_but_an_entrant_gains_by_its_entry(raw, power):
-    base = water_filled(raw, cap_of(len(raw)))
-    found = entered(base, b"new", power)
-    assert sum(found.values()) == POWER_TOTAL
-    assert moved(base, found) == found[b"new"]
-    assert found[b"new"] == power or power - len(raw) <= found[b"new"] < power
-    assert all(1 <= found[name] <= base[name] for name in base)
 
 
 def test_founders_have_power_by_their_stakes_up_to_the_ceiling():

@@ -6,7 +6,7 @@ import pytest
 
 from outcry.consensus.evidence import Slot
 from outcry.consensus.participation import POWER_TOTAL, Conviction
-from outcry.consensus.participation.power import raw_power
+from outcry.primitives.election.scores import weight_of
 from tests.consensus.participation.network import SHIRKING, SILENT, Network
 from tests.consensus.participation.registry import FULL, RULES, STAKE, candidate, numbers, operator
 
@@ -25,11 +25,12 @@ def test_a_diligent_newcomer_has_nine_tenths_of_the_median_within_forty_epochs()
     assert net.power(16, before) * 2 <= net.power(0, before), "it began with less than half"
 
 
-def test_fifty_sybils_of_minimum_stake_never_get_a_vote():
+def test_fifty_sybils_of_minimum_stake_get_no_more_power_than_their_stakes_have():
     sybils = [candidate(100 + number, RULES.stake_min) for number in range(50)]
     net = network(7, *sybils)
     net.run(50)
-    assert numbers(net.sets[net.epoch]) == set(range(7))
+    share = 50 * RULES.stake_min / (7 * STAKE)
+    assert sum(map(net.power, range(7))) > (1 - share) * POWER_TOTAL
 
 
 def test_a_quarter_that_shirks_is_at_the_floor_of_its_power_within_five_epochs():
@@ -38,7 +39,7 @@ def test_a_quarter_that_shirks_is_at_the_floor_of_its_power_within_five_epochs()
     for number in range(4):
         net.duties[operator(number)] = SHIRKING
     net.run(6)
-    floor = raw_power(STAKE, STAKE, 0, 6) / raw_power(STAKE, STAKE, FULL, 6)
+    floor = weight_of(STAKE, 0) / weight_of(STAKE, FULL)
     assert net.score(0) < FULL // 20
     assert net.power(0, net.epoch + 1) / net.power(10, net.epoch + 1) < floor + 0.02
     assert numbers(net.sets[net.epoch]) == set(range(16)), "for its score alone nobody is out"
@@ -98,14 +99,6 @@ def test_an_outsider_that_enters_one_validator_an_epoch_needs_many_epochs_for_a_
     assert max(steps) <= POWER_TOTAL // 12
     assert next(i for i, share in enumerate(shares) if 3 * share > POWER_TOTAL) >= 5
     assert net.power(0) > 0
-
-
-def test_who_holds_most_places_sets_the_median_and_smaller_members_go_after_their_grace():
-    net = network(7, *(candidate(20 + number, 3 * STAKE) for number in range(25)))
-    net.run(30)
-    alone = next(e for e in range(1, 32) if numbers(net.sets[e]).isdisjoint(range(7)))
-    before = numbers(net.sets[alone - 1])
-    assert len(before - set(range(7))) > len(before & set(range(7)))
 
 
 @pytest.mark.parametrize("count", [5, 7, 16, 32])

@@ -64,7 +64,7 @@ def test_small_changes_of_weights_move_no_seat():
         assert world.members == set(range(16))
 
 
-def test_a_full_set_keeps_its_seats_when_ballots_begin():
+def test_a_full_set_keeps_its_seats_before_and_after_the_first_count():
     world = Electorate(32, 32, {one: ballot([one, *range(5)]) for one in reversed(range(60))})
     before = world.powers
     world.step(is_counted=False)
@@ -76,7 +76,6 @@ def test_a_full_set_keeps_its_seats_when_ballots_begin():
 
 @pytest.mark.parametrize(("names", "seated"), [(22, 0), (18, 18)])
 def test_stake_without_a_seat_defends_against_slightly_larger_stakes(names, seated):
-    """Without ballots, these 8.6% of all stake got two thirds of the power."""
     ballots = {one: ballot([one, *range(5)], 1_000) for one in range(234)}
     ballots |= {OWNER + one: ballot([OWNER + one], 22_022 // names) for one in range(names)}
     world = Electorate(32, 32, ballots)

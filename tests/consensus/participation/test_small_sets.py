@@ -4,7 +4,7 @@ import dataclasses
 
 import pytest
 
-from outcry.consensus.participation import POWER_TOTAL, SCORE_START, Rules
+from outcry.consensus.participation import POWER_TOTAL, SCORE_START
 from outcry.primitives.validator_set import Member, ValidatorSet
 from tests.consensus.participation.registry import (
     STAKE,
@@ -18,6 +18,7 @@ from tests.consensus.participation.registry import (
     power,
     standing,
     standings,
+    voted,
 )
 
 
@@ -70,7 +71,7 @@ def test_a_last_member_shares_with_newcomers_one_at_a_time():
     candidates += [candidate(number) for number in range(10, 17)]
     election = elected(founded(5), of_score(range(5), SCORE_START), candidates)
     assert len(election.set.members) == 2
-    assert power(election.set, 0) == pytest.approx(POWER_TOTAL * 2 / 3, abs=1)
+    assert power(election.set, 0) == POWER_TOTAL - POWER_TOTAL // 8 // 2, "less half of a share"
 
 
 def test_members_that_are_all_too_small_go_one_by_one_and_only_once_another_has_come():
@@ -80,18 +81,17 @@ def test_members_that_are_all_too_small_go_one_by_one_and_only_once_another_has_
     second = elected(first.set, first.standings, candidates)
     assert second.set == ValidatorSet(3, first.set.members)
     third = elected(second.set, second.standings, [*candidates, candidate(9, 1_000)])
-    assert numbers(third.set) == {0, 1, 2, 3, 4, 9}
+    assert len(third.set.members) == 5, "the newcomer takes the seat of one"
     everybody, last = [*candidates, candidate(9, 1_000)], third
-    for left in range(4, -1, -1):
-        last = elected(last.set, last.standings, everybody)
-        assert len(last.set.members) == left + 1, "one goes in an epoch"
+    for _ in range(8):
+        before, last = last, elected(last.set, voted(last.standings), everybody)
+        assert len(before.set.members) - len(last.set.members) <= 1
     assert numbers(last.set) == {9}
 
 
-def test_a_majority_that_raises_its_stakes_does_not_put_the_others_out_at_one_blow():
+def test_a_higher_minimum_stake_does_not_put_members_out_at_one_blow():
     """They go as slowly as others enter."""
-    raised = {f"n{number}": 3 * STAKE for number in range(7)}
-    candidates = roster(12, **raised)
+    candidates = [candidate(number, 1_000 if number < 7 else 999) for number in range(12)]
     election = elected(founded(12), of_score(range(12)), candidates)
     assert len(election.set.members) == 12, "a closing of grace"
     before = 12
@@ -103,13 +103,6 @@ def test_a_majority_that_raises_its_stakes_does_not_put_the_others_out_at_one_bl
     assert {0, 1, 2, 3, 4, 5, 6} < numbers(election.set)
     waiting = max(numbers(election.set))
     assert "fewer are to go" in election.reasons[operator(waiting)]
-
-
-def test_a_smaller_set_than_the_one_in_force_is_reached():
-    rules = Rules(1_000, members_max=3)
-    election = elected(founded(5), of_score(range(5)), roster(5), rules)
-    assert len(election.set.members) == 3
-    assert sum(election.set.powers()) == POWER_TOTAL
 
 
 # ---- those who do not vote --------------------------------------------------------------------
@@ -130,7 +123,7 @@ def test_entrants_and_those_who_do_not_vote_stay_below_a_third_of_the_power():
 
 
 def test_genesis_powers_of_any_scale_go_by_the_same_limit():
-    small = [candidate(number, STAKE if number > 4 else STAKE // 2) for number in range(12)]
+    small = [candidate(number, 1_000 if number > 4 else 999) for number in range(12)]
     for scale in (1, 2**32):
         members = [Member(operator(n), n, key(n), scale, 0, b"") for n in range(12)]
         known = {operator(n): standing(n, below=1) for n in range(5)} | of_score(range(5, 12))

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from contextlib import AbstractContextManager
 from dataclasses import replace
 
-from outcry.consensus.participation import election, eligibility, power
+from outcry.consensus.participation import election, eligibility, power, seats
 from tests.mutants.consensus.society import Society
 from tests.mutants.registry import Mutant, patched
 
@@ -17,19 +17,6 @@ def _sorting_out(changed):
         return changed(sort_out, *given)
 
     return (election, "sort_out", sorted_out)
-
-
-def take_the_median_of_all() -> AbstractContextManager[None]:
-    median_stake, everybody = eligibility.median_stake, []
-
-    def remember(sort_out, rules, in_force, standings, candidates, epoch):
-        everybody[:] = [item.stake for item in candidates]
-        return sort_out(rules, in_force, standings, candidates, epoch)
-
-    return patched(
-        _sorting_out(remember),
-        (eligibility, "median_stake", lambda _stakes: median_stake(everybody)),
-    )
 
 
 def _with_grace(closings):
@@ -56,24 +43,8 @@ def put_all_small_ones_out() -> AbstractContextManager[None]:
     return patched((election, "_spared", all_go))
 
 
-def let_small_stakes_in() -> AbstractContextManager[None]:
-    return patched((power, "STAKE_FLOOR_PERCENT", 60))
-
-
-def count_all_of_a_stake() -> AbstractContextManager[None]:
-    return patched((power, "STAKE_CEILING_PERCENT", 10_000))
-
-
-def make_the_score_everything() -> AbstractContextManager[None]:
-    def raw_power(stake, median, found, sixths):
-        counted = min(100 * stake, power.STAKE_CEILING_PERCENT * median)
-        return max(1, counted * found * sixths)
-
-    return patched((election, "raw_power", raw_power))
-
-
 def drop_the_cap() -> AbstractContextManager[None]:
-    return patched((election, "cap_of", lambda _members: power.POWER_TOTAL))
+    return patched((seats, "cap_of", lambda _members: power.POWER_TOTAL))
 
 
 def lose_the_remainders() -> AbstractContextManager[None]:
@@ -85,7 +56,7 @@ def lose_the_remainders() -> AbstractContextManager[None]:
 
 
 def enter_with_all_power() -> AbstractContextManager[None]:
-    return patched((election, "ramp_sixths", lambda _since, _epoch: power.RAMP_SIXTHS[-1]))
+    return patched((seats, "ramp_sixths", lambda _since, _epoch: power.RAMP_SIXTHS[-1]))
 
 
 def ramp_for_ever() -> AbstractContextManager[None]:
@@ -97,27 +68,14 @@ def change_at_once() -> AbstractContextManager[None]:
 
 
 def let_all_of_them_in() -> AbstractContextManager[None]:
-    def plan(rules, in_force, field, epoch, entrants, _silent):
-        return election._planned(rules, in_force, field, epoch, entrants, power.POWER_TOTAL)
+    def plan(in_force, field, epoch, entrants, _silent):
+        return election._planned(in_force, field, epoch, entrants, power.POWER_TOTAL)
 
     return patched((election, "_plan", plan))
 
 
-def let_the_richest_in_first() -> AbstractContextManager[None]:
-    def by_stake(sort_out, *given):
-        field = sort_out(*given)
-        return replace(field, entrants=tuple(sorted(field.entrants, key=lambda item: item.rank)))
-
-    return patched(_sorting_out(by_stake))
-
-
 def let_who_is_silent_grow() -> AbstractContextManager[None]:
     return patched((election, "_is_safe", lambda _plan, _silent: True))
-
-
-def take_more_than_there_are_places() -> AbstractContextManager[None]:
-    largest = eligibility.largest
-    return patched((election, "largest", lambda pool, _count: largest(pool, len(pool))))
 
 
 def close_up_places() -> AbstractContextManager[None]:
@@ -141,46 +99,22 @@ def _mutant(name: str, mistake: str, plant, check: str, engine: Society | None =
 
 MUTANTS = [
     _mutant(
-        "median-of-all-candidates",
-        "The median is that of everybody who is registered, not of the set in force.",
-        take_the_median_of_all,
-        "eligibility",
-    ),
-    _mutant(
         "no-grace",
-        "A member below 0.85 of the median is out at once.",
+        "A member below the minimum stake is out at once.",
         show_no_grace,
         "eligibility",
     ),
     _mutant(
         "grace-for-ever",
-        "A member below 0.85 of the median stays.",
+        "A member below the minimum stake stays.",
         show_grace_for_ever,
         "eligibility",
     ),
     _mutant(
         "all-small-ones-out-at-once",
-        "When the median jumps, everybody who is below it then is out with the same closing.",
+        "Everybody whose grace is over is out with the same closing.",
         put_all_small_ones_out,
         "eligibility",
-    ),
-    _mutant(
-        "stake-floor-lowered",
-        "Six tenths of the median are enough to have a vote.",
-        let_small_stakes_in,
-        "eligibility",
-    ),
-    _mutant(
-        "stake-not-clipped",
-        "All of a stake counts, not only 1.15 of the median.",
-        count_all_of_a_stake,
-        "powers",
-    ),
-    _mutant(
-        "score-is-everything",
-        "Power is stake times score: who has a bad score has next to none.",
-        make_the_score_everything,
-        "powers",
     ),
     _mutant(
         "ramp-dropped",
@@ -198,7 +132,7 @@ MUTANTS = [
         "cap-dropped",
         "One member may have any share of the power.",
         drop_the_cap,
-        "power-cap",
+        "powers",
         Society(founders=5),
     ),
     _mutant(
@@ -221,23 +155,10 @@ MUTANTS = [
         "change-limit",
     ),
     _mutant(
-        "richest-enter-first",
-        "Entrants come in by stake: larger ones that come again and again keep others waiting.",
-        let_the_richest_in_first,
-        "queue",
-    ),
-    _mutant(
         "silent-members-grow",
         "Entrants and members that do not vote may together become a third of the power.",
         let_who_is_silent_grow,
         "quorum",
-    ),
-    _mutant(
-        "more-members-than-places",
-        "The active set has no largest size.",
-        take_more_than_there_are_places,
-        "members-max",
-        Society(founders=32, epochs=8),
     ),
     _mutant(
         "places-closed-up",

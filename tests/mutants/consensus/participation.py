@@ -59,7 +59,7 @@ def rise_fast_and_fall_slowly() -> AbstractContextManager[None]:
 
 
 def trust_newcomers() -> AbstractContextManager[None]:
-    return patched((judgement, "SCORE_START", SCORE_ONE), (eligibility, "SCORE_START", SCORE_ONE))
+    return patched((judgement, "SCORE_START", SCORE_ONE))
 
 
 def _counting(count):

@@ -73,7 +73,7 @@ class _Life:
 
     def _register(self, number: int, stake: int) -> None:
         name = operator(number)
-        self._candidates[name] = Candidate(name, key(number), stake, False, False, b"")
+        self._candidates[name] = Candidate(name, key(number), stake, False, False, b"", 0, ONE // 2)
 
     def _change(self, name: bytes, **given: int | bool) -> None:
         self._candidates[name] = replace(self._candidates[name], **given)  # type: ignore[arg-type]
@@ -130,7 +130,9 @@ class _Life:
         rules, members, before = Rules(STAKE_MIN), self._sets[self._epoch], self._standings
         measured = self._measured()
         judgement = participation.judge(rules, measured, members, before)
-        in_force, candidates = self._sets[self._epoch + 1], list(self._candidates.values())
+        in_force, registered = self._sets[self._epoch + 1], self._candidates.values()
+        weight = sum(item.stake for item in registered)  # each approves itself, and all win
+        candidates = [replace(item, backing=ONE * item.stake // weight) for item in registered]
         self._epoch += 1
         following = self._epoch + 1
         election = participation.elect(rules, in_force, judgement.standings, candidates, following)

@@ -59,7 +59,7 @@ def answers(account):
         account.challenges.questions,
         account.challenges.shown,
         list(account.proofs),
-        None if election is None else (election.set, election.standings, election.median),
+        None if election is None else (election.set, election.standings),
         [
             (found.height, found.before, found.committee.set, found.standing)
             for found in openings

@@ -17,7 +17,7 @@ import trio
 from outcry.answers.node import OwnView
 from outcry.consensus import Member, Slot, ValidatorSet
 from outcry.consensus.participation import Standing, first_standing, keepers
-from outcry.consensus.participation.takeover import Takeover, cheapest_third_by_ballots
+from outcry.consensus.participation.takeover import Takeover, cheapest_third
 from outcry.exchange import RegistrationView
 from outcry.exchange.types.faults import NoStaking
 from outcry.exchange.types.network import FIRST_EPOCH, NodeRecord, decode_node_record
@@ -131,7 +131,7 @@ class Validators(Service):
                 poll = elections.poll([member.operator for member in known.in_force.members])
                 epoch, given = known.epoch, (poll.ballots, poll.candidates, set(poll.sitting))
                 third = await trio.to_thread.run_sync(
-                    cheapest_third_by_ballots, known.rules, *given, poll.seats
+                    cheapest_third, known.rules, *given, poll.seats
                 )
                 self._third = epoch, third
             return self._third[1]

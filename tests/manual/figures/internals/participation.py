@@ -22,7 +22,6 @@ from outcry.consensus.participation.power import (
     CHANGE_DIVISOR,
     RAMP_SIXTHS,
     STAKE_CEILING_PERCENT,
-    STAKE_FLOOR_PERCENT,
 )
 from outcry.consensus.participation.rules import PPM
 from outcry.consensus.participation.score import FALL_DIVISOR, RISE_DIVISOR, SHARE_FLOOR
@@ -32,7 +31,7 @@ from outcry.node.orders.unsealing.punctuality import GRACE_MS
 from outcry.primitives.ipfs.pieces import PIECE_BYTES
 
 RULES = Rules(stake_min=1)
-CEILING, FLOOR = STAKE_CEILING_PERCENT / 100, STAKE_FLOOR_PERCENT / 100
+CEILING = STAKE_CEILING_PERCENT / 100
 LOWEST = SHARE_FLOOR / SCORE_ONE
 NAMED = {1: "one", 3: "three", 1_000: "a second"}
 RAMP = {(3, 4, 5, 6): "1/2 in the first epoch, then 2/3, 5/6, 1"}
@@ -63,15 +62,10 @@ FIGURES = [
     f"a [quality](#quality) of {(2 / 3) ** (DUTY_WEIGHTS['propose'] / _COMMON):.2f}",
     f"a = 1/{RISE_DIVISOR} if q > Q, 1/{FALL_DIVISOR} if q < Q",
     f"A new operator starts at {SCORE_START / SCORE_ONE}",
-    f"min(stake, {CEILING} median) * (0.75 + 0.25 Q) * ramp",
     RAMP[RAMP_SIXTHS],
-    f"min(1.5 / n, {CAP_OF_MORE / POWER_TOTAL}) for n members from five on; "
-    f"{CAP_OF_FOUR / POWER_TOTAL:.2f} for four",
-    f"at least the minimum stake and {FLOOR} of the median",
+    f"min(1.5 / n, {CAP_OF_MORE / POWER_TOTAL})",
+    f"{CAP_OF_MORE / POWER_TOTAL} from five winners on; {CAP_OF_FOUR / POWER_TOTAL:.2f} for four",
     f"keeps its place for {NAMED[RULES.grace_closings]} election",
-    f"at most {RULES.members_max} members",
-    f"differ by at most {CEILING} / ({FLOOR} * 0.75) = {CEILING / FLOOR / 0.75:.3f}",
-    f"differ by a factor of {CEILING / FLOOR / 0.75:.3f} at most",
     f"moved <= {CHANGE_POWER_MAX * CHANGE_DIVISOR + POWER_TOTAL % CHANGE_DIVISOR:,} "
     f"/ {CHANGE_DIVISOR}",
     f"In the first {BACKING_EPOCHS_MAX} epochs",
