@@ -11,6 +11,7 @@ snapshot of its nodes only once.
 import os
 import re
 import shutil
+import subprocess
 import sys
 import tempfile
 from collections.abc import Iterable, Iterator
@@ -38,6 +39,7 @@ from outcry.node.sync.snapshots.resync import SNAPSHOTS_NAME
 from outcry.storage import SnapshotFolder
 
 FOLDER = OUT_PATH.with_name("networks")
+CREATOR = Path(__file__).with_name("creator.py")
 LAUNCHER = Path(__file__).with_name("launcher.py")
 UNITS_PER_ACCOUNT = 10**12
 STOCK_SUFFIX = ".envelopes"
@@ -46,9 +48,10 @@ TWO_PROCESSES = "node.processes=2"  # as on an operator's machine
 SHORT_TURNS = "evm.turn_ms=100"  # simulated peers never send a rollup block to the vault
 
 
-def template_for(scenario: Scenario, version: int, folder: Path = FOLDER) -> Layout:
-    """The template of a scenario's network on a version of the protocol, made if necessary."""
-    kind = f"v{version}-{scenario.validators}-{scenario.accounts}-{scenario.epoch_s}s"
+def template_for(scenario: Scenario, release: Release, folder: Path = FOLDER) -> Layout:
+    """The template of a scenario's network as `release` creates it, made if necessary."""
+    creator = f"v{release.version}" if release == THIS else release.tree.name
+    kind = f"{creator}-{scenario.validators}-{scenario.accounts}-{scenario.epoch_s}s"
     if scenario.aged:
         kind = "-".join([kind, AGED_NAME, *map(str, astuple(scenario.aged))])
     template = Layout(folder / kind)
@@ -57,24 +60,25 @@ def template_for(scenario: Scenario, version: int, folder: Path = FOLDER) -> Lay
         folder.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(dir=folder) as unfinished:
             layout = Layout(Path(unfinished) / kind)
-            _make(layout, scenario, version)
+            _make(layout, scenario, release)
             layout.root.rename(template.root)
     return template
 
 
-def _make(layout: Layout, scenario: Scenario, version: int) -> None:
+def _make(layout: Layout, scenario: Scenario, release: Release) -> None:
     """Create a network, and deposit the funds of the load's accounts on its chain."""
     from outcry.devnet.aged.generation import generate  # py-evm takes seconds to import
     from outcry.settlement.evm import local_chain
 
-    plan = Plan(scenario.validators, traders=0, epoch_ms=1_000 * scenario.epoch_s, version=version)
+    plan = Plan(scenario.validators, traders=0, epoch_ms=1_000 * scenario.epoch_s)
     if scenario.aged:
         generate(layout, layout.root / AGED_NAME, plan, scenario.aged, _tell)
         # Otherwise nodes would remove all of the history in one burst, during the load.
         layout.save(structs.replace(layout.load(), keep=""))
+    else:
+        arguments = map(str, (CREATOR, layout.root.resolve(), plan.validators, plan.epoch_ms))
+        subprocess.run([*release.prefix, sys.executable, "-P", *arguments], check=True)
     with local_chain(layout.evm) as evm:
-        if not scenario.aged:
-            layout.save(creation.create(layout, plan, evm, age_ms=plan.epoch_ms))
         genesis = load_genesis(layout.genesis)
         deposits = [(item.wallet.account, UNITS_PER_ACCOUNT) for item in scenario.senders(genesis)]
         for token in traders.spot_tokens(genesis):

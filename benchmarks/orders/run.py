@@ -110,7 +110,7 @@ def measure(
 
     Networks and envelopes are kept in `folder`.
     """
-    template = networks.template_for(scenario, release.version, folder)
+    template = networks.template_for(scenario, release, folder)
     waits_s = joined_waits_s(scenario) if scenario.joins else [0.0] * scenario.batch
     scenario, stock = replace(scenario, batch=len(waits_s)), []
     if scenario.rate and not scenario.by_sdk:

@@ -59,7 +59,7 @@ def test_an_aged_network_executes_the_load_within_one_epoch(name, ratio, tmp_pat
     scenario = replace(SCENARIOS[name], seconds=2, aged=size, is_hourly=True, **TINY)
     folder = tmp_path_factory.getbasetemp() / "networks"
     ours = measure(scenario, folder=folder)
-    assert start_of(template_for(scenario, THIS.version, folder)).height > size.idle_blocks
+    assert start_of(template_for(scenario, THIS, folder)).height > size.idle_blocks
     assert ours.epochs == 0
     assert set(ours.failed) <= {NetworkBusy.code}
 
