@@ -35,7 +35,6 @@ RemoteFault
     MarketUnreadable  E932  a market of a new network is written wrongly, or has impossible rules
     LineUnreadable    E933  a file with prices or orders, or a line in it, cannot be read
     TooManyTraders    E934  a file with orders names more traders than one run can have
-    NoPerpetuals      E935  the network has no perpetual markets
     PricesNotSimulated E936  no validator that runs takes its prices from simulated sources
     PriceNotGood      E937  a market had no good price in time
     MoneyMissing      E938  the money does not add up, or the nodes have different roots
@@ -296,15 +295,6 @@ class TooManyTraders(DevnetFault, code="E934"):
         super().__init__(
             f"the file names {count} traders, and one run can have {count_max}; split the file, "
             "and send its parts one after the other"
-        )
-
-
-class NoPerpetuals(DevnetFault, code="E935"):
-    """The network has no perpetual markets."""
-
-    def __init__(self) -> None:
-        super().__init__(
-            "this network has no perpetual markets; start another with: outcry devnet up --dir DIR"
         )
 
 

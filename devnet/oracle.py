@@ -11,7 +11,7 @@ import trio
 from outcry.client import ClientFault, UnknownSymbol, Viewer
 from outcry.client.markets.words import market_symbol
 from outcry.devnet.cluster import Cluster
-from outcry.devnet.faults import NoPerpetuals, PricesNotSimulated
+from outcry.devnet.faults import PricesNotSimulated
 from outcry.features.perpetuals.types.responses import PerpetualView
 
 ASKING_S_MAX = 5.0  # a node that takes longer to name its sources is passed over
@@ -20,11 +20,9 @@ ASKING_S_MAX = 5.0  # a node that takes longer to name its sources is passed ove
 async def perpetuals_of(viewer: Viewer, names: Sequence[str] = ()) -> list[PerpetualView]:
     """The markets with these `names`, each as BTC-PERP or BTC; all of them without any.
 
-    Errors: `NoPerpetuals`, `UnknownSymbol`, and those of `client`.
+    Errors: `UnknownSymbol`, and those of `client`.
     """
     markets = await viewer.perpetuals()
-    if not markets:
-        raise NoPerpetuals
     named = [_named(markets, name) for name in names]
     return list({view.id: view for view in named or markets}.values())
 

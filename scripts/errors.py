@@ -29,7 +29,7 @@ TABLE = ROOT / "node" / "api" / "meanings.json"
 INSTALLING = runpy.run_path(str(PACKAGE / "primitives" / "runtime" / "installing.py"))
 
 # Once in use, so never given out again:
-RESERVED = {"E077", "E229", "E232", "E295", "E499", "E721", "E810"}
+RESERVED = {"E077", "E229", "E232", "E295", "E499", "E721", "E810", "E935"}
 LOADED_BY = {
     "types": "exchange",
     "lib": "privacy",

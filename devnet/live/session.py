@@ -11,7 +11,6 @@ import trio
 from outcry.client import ClientFault, Grid, Trader, Viewer, text
 from outcry.client.markets.words import market_symbol
 from outcry.devnet.cluster import Cluster, Progress
-from outcry.devnet.faults import NoPerpetuals
 from outcry.devnet.live.bots import Maker, Price, Taker
 from outcry.devnet.live.fund import open_fund
 from outcry.devnet.live.outcome_markets import run_outcomes
@@ -96,7 +95,7 @@ async def trade_live(
 ) -> Moment:
     """Trade until `ended` returns, reporting progress every few seconds; return the last moment.
 
-    Errors: `LineUnreadable`, `UnknownSymbol`, `NoPerpetuals`, `NotReadyInTime`; those of `client`
+    Errors: `LineUnreadable`, `UnknownSymbol`, `NotReadyInTime`; those of `client`
     when nothing has worked for a minute.
     """
     genesis = load_genesis(cluster.layout.genesis)
@@ -157,16 +156,11 @@ async def _open_by_votes(
 
 
 async def _perpetual_markets(cluster: Cluster, plan: LivePlan) -> list[PerpetualView]:
-    """Those that the plan trades in. Errors: `UnknownSymbol`, `NoPerpetuals` if it names one."""
+    """Those that the plan trades in. Errors: `UnknownSymbol`."""
     if not plan.perpetuals and not is_perpetual(plan.market):
         return []
     async with Viewer.connect(running_nodes(cluster)) as viewer:
-        if is_perpetual(plan.market):
-            return await perpetuals_of(viewer, [] if plan.perpetuals else [plan.market])
-        try:
-            return await perpetuals_of(viewer)
-        except NoPerpetuals:
-            return []
+        return await perpetuals_of(viewer, [] if plan.perpetuals else [plan.market])
 
 
 async def _is_proven_running(cluster: Cluster) -> bool:

@@ -66,7 +66,7 @@ async def run_crash(
 ) -> CrashReport:
     """Move the prices, and report each liquidation. If this is cancelled, they stay put.
 
-    Errors: `NoPerpetuals`, `PricesNotSimulated`, `UnknownSymbol`, `PriceNotGood`, `NotReadyInTime`,
+    Errors: `PricesNotSimulated`, `UnknownSymbol`, `PriceNotGood`, `NotReadyInTime`,
     and those of `client`.
     """
     async with AsyncExitStack() as stack:

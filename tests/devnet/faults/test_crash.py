@@ -115,12 +115,7 @@ def test_a_price_that_is_set_becomes_the_index(outcry_cluster):
 @pytest.mark.cluster
 @pytest.mark.long
 @pytest.mark.full
-async def test_a_network_without_markets_or_simulated_prices_gets_a_next_step(outcry_clusters):
-    cluster = outcry_clusters(validators=1, traders=2, version=2, epoch_ms=3_600_000)
-    said = await says(cluster, "crash", code=1)
-    assert "error E935: this network runs version 2" in said
-    assert "next: start a new one" in said
-    cluster.down()
+async def test_a_network_without_simulated_prices_gets_a_next_step(outcry_clusters):
     cluster = outcry_clusters(validators=1, gateways=1, traders=2)
     await says(cluster, "price")
     cluster.stop_node("v0")
