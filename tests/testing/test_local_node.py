@@ -150,7 +150,7 @@ def test_its_folder_can_be_named_as_text(tmp_path):
 )
 def test_a_wrong_mark_is_refused_with_the_options(request, mark):
     request.applymarker(mark)
-    with pytest.raises(_node.LocalNodeMisused, match="markets, version, vault, realtime"):
+    with pytest.raises(_node.LocalNodeMisused, match="markets, vault, realtime"):
         request.getfixturevalue("outcry_node")
 
 
