@@ -11,6 +11,7 @@ from outcry.features.amm.rules import Amm
 from outcry.features.amm.types.actions import RemoveLiquidity
 from outcry.features.pricing.rules.reference_prices import HOUR_MS, HOURS, ReferencePrices
 from outcry.primitives.liquidity.arithmetic import Q96, root_of, tick_at
+from outcry.primitives.sections import Section, encode
 from tests.exchange import perpetual_world
 from tests.exchange.world import World, buy, codes, restored, sell
 from tests.features.amm.rules.world import add, fills, take
@@ -120,3 +121,13 @@ def test_trades_that_pay_the_usual_fees_count_in_full_up_to_the_top_tier():
     from_position = sum(price * lots for price, lots, _ in traded) / DOLLAR
     assert from_position > 1_500
     assert world.volume == pytest.approx(1_001_500 + from_position, abs=0.1)
+
+
+def test_a_token_without_a_history_keeps_the_price_of_its_stored_hours():
+    earlier = [*[DOLLAR] * MOST_HOURS, *[5 * DOLLAR] * (HOURS - MOST_HOURS)]
+    hours = XOM, earlier, 7, 10 * COIN, 30 * DOLLAR  # the last one decides the median
+    stored = {"reference_prices": [{}], "pricing": [[hours], [], [], 0, 0]}
+    sections = {name: Section(name, 1, encode(fields)) for name, fields in stored.items()}
+    world = Markets()
+    world.exchange.context.the(ReferencePrices).restore(ReferencePrices.form.unpack(sections))
+    assert world.price_after(0) == 3

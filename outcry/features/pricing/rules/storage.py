@@ -14,7 +14,7 @@ from outcry.primitives.sections import Form
 
 
 class PaidLeasesRecord(Record):
-    """The stored form of `Leases.ends_ms`, for which the released record has no field."""
+    """The stored ends of paid leases, by their numbers: `Leases.ends_ms`."""
 
     ends_ms: list[tuple[Unsigned, Unsigned]]
 
