@@ -421,7 +421,7 @@ class Intake:
         return verdict
 
     def _exceeds_share(self, sender: int) -> bool:
-        """From version 9 on a seat can be cheap, so a crowded mempool is shared by power."""
+        """A seat can be cheap, so a crowded mempool is shared by power."""
         if not self._mempool.is_crowded or not (found := self._members.set):
             return False
         powers = {member.place: member.power for member in found.members}
