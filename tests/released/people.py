@@ -34,6 +34,8 @@ COMMANDS = {  # and the fields that are compared, at any depth
     "proven history": "history time fee state",
     "shop purchases": "purchases number listing bundle title variant quantity total paid_ms",
     "swap status": "swaps id state give get amount token fills reference",
+    "outcome history": "entries time_ms outcome kind yes no units fee",
+    "stake list": "delegations validator operator",
 }
 PEOPLE = {"alice": COMMANDS | {"chat history @bob": "messages cid account text"}, "bob": COMMANDS}
 PATHS = (

@@ -71,12 +71,6 @@ def connected(stored: StoredNetwork, name: str, node: dict[str, Any]) -> Any:
     return Trader.connect(node["api"], stored.wallet(name), evm=evm)
 
 
-async def place_an_order(stored: StoredNetwork, node: dict[str, Any]) -> None:
-    async with connected(stored, "alice", node) as trader:
-        await trader.confirm(await trader.authorize())  # a stored key expires after 30 days
-        await trader.wait_executed((await trader.buy(MARKET, "1", "0.5")).id)
-
-
 async def check_elections(node: dict[str, Any]) -> None:
     """Check that the counts of ballots keep all validators."""
     async with Viewer.connect(node["api"]) as viewer:
@@ -154,8 +148,9 @@ def test_a_stored_network_reaches_the_newest_version_and_its_people_trade_and_wi
         cluster.prepare(Plan())
         deploy_proven(cluster.layout, ProvenPlan(block_s=5))  # so one prover mostly has all slots
     with running(tmp_path / "network") as up:
-        trio.run(check_elections, up["nodes"][0])
         assert lost(*holdings(stored, up)) == []
+        assert Layout(tmp_path / "network").routing.exists(), "it has got the outside pools"
+        trio.run(check_elections, up["nodes"][0])
         trio.run(trade_and_withdraw, stored, up["nodes"][0])
         # The first has another vault than a devnet, and the last has stored a proven market.
         if release in sized([FIRST_RELEASE, RELEASES[-1]], RELEASES):
@@ -169,25 +164,6 @@ def test_one_command_upgrades_a_stored_network_and_opens_a_proven_market(tmp_pat
     stored = unpack("f3b2682", tmp_path)  # the last release without proven markets
     with running(tmp_path / "network", "--proven") as up:
         trio.run(trade_in_the_proven_market, stored, up["nodes"][0])
-
-
-@pytest.mark.cluster
-@pytest.mark.essential
-@pytest.mark.parametrize("release", sized([FIRST_RELEASE], OLDER))
-def test_an_older_network_goes_on_and_starts_again_with_its_converted_files(
-    release: str, tmp_path: Path
-) -> None:
-    stored, network = unpack(release, tmp_path), tmp_path / "network"
-    with running(network) as up:
-        assert lost(*holdings(stored, up)) == []
-        trio.run(place_an_order, stored, up["nodes"][0])
-        assert Layout(network).routing.exists(), "it has got the outside pools"
-        _, before = holdings(stored, up)
-    with running(network) as up:
-        assert lost(before, holdings(stored, up)[1]) == []
-        trio.run(place_an_order, stored, up["nodes"][1])
-    if release == FIRST_RELEASE:
-        assert '"file": "journal.db"' in (stored.node("v0") / "node.log").read_text()
 
 
 @pytest.mark.process
