@@ -18,7 +18,7 @@ certain at once, then they follow each other from epoch to epoch: who knows vers
 """
 
 from collections import Counter
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -35,7 +35,7 @@ from outcry.consensus.committee import Committee
 from outcry.primitives import codec
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.fix_mark import is_fix
-from outcry.primitives.sections import Form
+from outcry.primitives.sections import Form, Section, decode
 
 FIRST_VERSION: Final = 1  # what every program knows
 NOTICE_MS: Final = 24 * 3_600_000  # of block time, at least, between certain and in force
@@ -66,17 +66,24 @@ class UpgradesRecord(Record):
     notice   epochs between certain and in force
     starts   of versions 2, 3 and so on, as far as they are certain
     voters   in ascending order of place
-    is_whole whether all blocks since the genesis were processed, or somebody who knows was believed
     """
 
     epoch: Unsigned
     notice: Unsigned
     starts: list[Start]
     voters: list[Voter]
-    is_whole: bool
 
 
-UPGRADES: Final = Form("upgrades", 1, UpgradesRecord)
+def _without_last_field(kept: Mapping[str, Section]) -> UpgradesRecord:
+    """Version 1 also said whether the node had counted announcements since the genesis."""
+    shape = tuple[Unsigned, Unsigned, list[Start], list[Voter], bool]
+    epoch, notice, starts, voters, _ = decode(kept[UPGRADES.name].data, shape)
+    return UpgradesRecord(epoch, notice, starts, voters)
+
+
+UPGRADES: Final[Form[UpgradesRecord]] = Form(
+    "upgrades", 2, UpgradesRecord, older={1: _without_last_field}
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,16 +111,14 @@ def notice_epochs(epoch_ms: int, chain_id: int) -> int:
     return 1 if chain_id in DEVELOPMENT_CHAINS else max(1, -(-NOTICE_MS // epoch_ms))
 
 
-def first_record(
-    committee: Committee, notice: int, rules: Sequence[bytes] = (), *, is_whole: bool = True
-) -> UpgradesRecord:
-    """The record before any block. Not `is_whole` is one that begins later than the network.
+def first_record(committee: Committee, notice: int, rules: Sequence[bytes] = ()) -> UpgradesRecord:
+    """The record before any block.
 
     `rules` are those of versions 2, 3 and so on that the genesis puts in force. They start with
     epoch 0: so they are new in no epoch, and nobody is unaware of them.
     """
     starts = [Start(item, 0) for item in rules]
-    return UpgradesRecord(0, notice, starts, _voters_of(committee), is_whole)
+    return UpgradesRecord(0, notice, starts, _voters_of(committee))
 
 
 def _voters_of(committee: Committee) -> list[Voter]:
@@ -129,12 +134,11 @@ class Upgrades:
         self.notice = record.notice
         self._starts = list(record.starts)
         self._voters = {voter.place: voter for voter in record.voters}
-        self._is_whole = record.is_whole
 
     def record(self) -> UpgradesRecord:
         """What another one goes on from."""
         voters = [self._voters[place] for place in sorted(self._voters)]
-        return UpgradesRecord(self.epoch, self.notice, list(self._starts), voters, self._is_whole)
+        return UpgradesRecord(self.epoch, self.notice, list(self._starts), voters)
 
     # What follows from blocks
 
@@ -159,8 +163,6 @@ class Upgrades:
         announcers = [
             voter for voter in voters if voter.said is not None and voter.epoch == self.epoch
         ]
-        if not self._is_whole:
-            self._believe(announcers, total)
         while len(self._starts) < VERSIONS_ITEMS_MAX:
             rules, power = self._next_rules(announcers, len(self._starts))
             if not rules or not is_enough(power, total):
@@ -180,24 +182,6 @@ class Upgrades:
         self._voters = {
             voter.place: _carried(voter, known.get(voter.holder), over) for voter in present
         }
-
-    def _believe(self, announcers: Iterable[Voter], total: int) -> None:
-        """Take over what members say is certain: of more than a third of the power one is honest.
-        That nothing is certain yet takes more than two thirds.
-
-        For a node that goes on from a state in which versions were not counted yet: what made one
-        certain may have been in blocks before that.
-        """
-        powers: Counter[bytes] = Counter()
-        starts: dict[bytes, list[Start]] = {}
-        for voter in announcers:
-            if voter.said is not None:
-                key = codec.encode(voter.said.starts)
-                powers[key] += voter.power
-                starts[key] = voter.said.starts
-        for key, power in powers.items():
-            if 3 * power > (1 if starts[key] else 2) * total:
-                self._starts, self._is_whole = list(starts[key]), True
 
     def _next_rules(self, announcers: Iterable[Voter], certain: int) -> tuple[bytes, int]:
         """The rules that most of the power has announced for the version after the first `certain`

@@ -108,22 +108,17 @@ def _write_own_withdrawals(connection: apsw.Connection, records: Sequence[ChainR
     execute_rows(connection, "INSERT INTO own_withdrawals(rollup, leaf, account) {rows}", own)
 
 
-def prune_heights(
-    connection: apsw.Connection, segments: Segments | None, below: int
-) -> Iterator[Freed]:
+def prune_heights(connection: apsw.Connection, segments: Segments, below: int) -> Iterator[Freed]:
     """Remove the heights before `below`, as work for `storage._steps`.
 
-    An index of an earlier release has no `segments`, and keeps its chain in the table of blocks.
-    Otherwise no row is read: each would wait for the GIL while blocks wait for this transaction.
+    No row is read: each would wait for the GIL while blocks wait for this transaction.
     """
     oldest = "SELECT min(height) FROM heights WHERE height < ?"
-    in_table = _INCOMPLETE if segments else "SELECT block, batch FROM heights WHERE height < ?"
     while (first := connection.execute(oldest, (below,)).get) is not None:
         end = min(below, first + _PAGE_HEIGHTS)
-        rows: list[Any] = connection.execute(in_table, (end,)).fetchall()
+        rows: list[Any] = connection.execute(_INCOMPLETE, (end,)).fetchall()
         connection.execute("DELETE FROM heights WHERE height < ?", (end,))
         freed = Freed(rows=connection.changes())
-        if segments is not None:
-            connection.execute("DELETE FROM earlier_ids WHERE height < ?", (end,))
-            freed += segments.forget(connection, end)
+        connection.execute("DELETE FROM earlier_ids WHERE height < ?", (end,))
+        freed += segments.forget(connection, end)
         yield sum((release_block(connection, cid) for row in rows for cid in row), freed)

@@ -60,7 +60,6 @@ CREATE TRIGGER pin_went AFTER DELETE ON pins BEGIN {_WENT} END;
 _IS_KEPT: Final = """
 SELECT EXISTS(SELECT 1 FROM holds WHERE cid = ?1) OR EXISTS(SELECT 1 FROM chat WHERE cid = ?1)
 """
-_IS_OF_CHAIN: Final = "SELECT EXISTS(SELECT 1 FROM heights WHERE block = ?1 OR batch = ?1)"
 _SEGMENT_LACKS: Final = """
 SELECT EXISTS(SELECT 1 FROM heights JOIN locations USING(height)
     WHERE block = ?1 AND block_at = batch_at OR batch = ?1 AND batch_at = end_at)
@@ -99,7 +98,6 @@ def check_room(connection: apsw.Connection, bytes_max: int) -> None:
 def is_kept(connection: apsw.Connection, cid: bytes) -> bool:
     """Whether a pin holds the block, or a chat message names it, or the chain has no other copy.
 
-    An index of an earlier release has no segments, and its damaged blocks never get into any.
+    Blocks that were damaged when release 0.4.0 converted the index never get into a segment.
     """
-    of_chain = _SEGMENT_LACKS if connection.table_exists("main", "locations") else _IS_OF_CHAIN
-    return any(connection.execute(select, (cid,)).get for select in (_IS_KEPT, of_chain))
+    return any(connection.execute(select, (cid,)).get for select in (_IS_KEPT, _SEGMENT_LACKS))

@@ -1,7 +1,7 @@
 """Migrations of stored files from one release to the next.
 
     TABLES = "CREATE TABLE ..." + RELEASE_TABLE
-    LAYOUT = Layout(APPLICATION, TABLES, first=11, migrations=(Migration("0.2.0", name_release),))
+    LAYOUT = Layout(APPLICATION, TABLES, 24, "0.4.0", (Migration("0.5.0", add_column),), 24)
     establish(writer, LAYOUT, witness, progress)
 
 To change the tables of a file: change `TABLES`, which new files get, and append a migration that
@@ -44,7 +44,8 @@ class Layout:
 
     application    what names the kind in a file's header
     tables         makes a new file
-    first          the layout of the first release
+    first          the oldest layout that this release opens; its predecessor converts older ones
+    first_release  the oldest Outcry that opens that layout
     migrations     all steps from there to today's, in their order
     readable       the oldest layout that is read as it is: the steps after it only added to it
     declared       the CREATE statements of further tables and indexes, by name. A file of any
@@ -54,6 +55,7 @@ class Layout:
     application: int
     tables: str
     first: int
+    first_release: str
     migrations: tuple[Migration, ...]
     readable: int
     declared: Mapping[str, str] = field(default_factory=dict)
@@ -62,6 +64,11 @@ class Layout:
     def version(self) -> int:
         """That of `tables`."""
         return self.first + len(self.migrations)
+
+    @property
+    def release(self) -> str:
+        """The oldest Outcry that opens `tables`."""
+        return self.migrations[-1].release if self.migrations else self.first_release
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,11 +87,6 @@ Progress = Callable[[MigrationProgress], None]
 
 def silent(_state: MigrationProgress) -> None:
     """For those whom nobody watches."""
-
-
-def name_release(connection: apsw.Connection) -> None:
-    """The file says which release of Outcry opens it."""
-    connection.execute(RELEASE_TABLE)
 
 
 def establish(
@@ -139,7 +141,7 @@ def check_readable(
 ) -> None:
     """Check that a file can be read without changing it.
 
-    Errors: those of `version_of`, `SchemaOutdated`.
+    Errors: those of `version_of`.
     """
     found = version_of(connection, path, layout, damaged)
     if found is None:
@@ -153,7 +155,7 @@ def version_of(
 ) -> int | None:
     """The layout of a file that this program can open; None for a new one, without any tables.
 
-    Errors: what `damaged` makes for another program's file, `SchemaMismatch`, `SchemaUnreleased`.
+    Errors: what `damaged` makes for another program's file, `SchemaMismatch`, `SchemaOutdated`.
     """
     with named_faults(path, damaged):
         application = connection.pragma("application_id")
@@ -168,7 +170,7 @@ def version_of(
             release = connection.execute("SELECT release FROM opened_by").get if named else None
             raise faults.SchemaMismatch(path, release)
     if found < layout.first:
-        raise faults.SchemaUnreleased(path, found)
+        raise faults.SchemaOutdated(path)
     return found
 
 
@@ -225,5 +227,5 @@ def _is_kept(witness: Callable[[], object], before: object) -> bool:
 def _sign(connection: apsw.Connection, layout: Layout) -> None:
     """Write into the file which layout it has, and which release opens it."""
     connection.execute("DELETE FROM opened_by")
-    connection.execute("INSERT INTO opened_by VALUES(?)", (layout.migrations[-1].release,))
+    connection.execute("INSERT INTO opened_by VALUES(?)", (layout.release,))
     connection.pragma("user_version", layout.version)

@@ -34,14 +34,12 @@ CREATE TRIGGER IF NOT EXISTS block_mended AFTER UPDATE ON blocks
     BEGIN INSERT INTO changes(cid) VALUES(new.cid); END;
 CREATE TRIGGER IF NOT EXISTS block_went AFTER DELETE ON blocks
     BEGIN INSERT INTO changes(cid) VALUES(old.cid); END;
-DELETE FROM changes;
-DELETE FROM groups;
-"""
-_FOLLOW_HEIGHTS: Final = """
 CREATE TRIGGER IF NOT EXISTS height_came AFTER INSERT ON heights
     BEGIN INSERT INTO changes(cid) VALUES(new.batch), (new.block); END;
 CREATE TRIGGER IF NOT EXISTS height_went AFTER DELETE ON heights
     BEGIN INSERT INTO changes(cid) VALUES(old.block), (old.batch); END;
+DELETE FROM changes;
+DELETE FROM groups;
 """
 _END: Final = """
 DROP TRIGGER IF EXISTS height_came;
@@ -146,12 +144,6 @@ class Changes:
                 _note(connection, [known[root][at : at + CID_BYTES] for at in starts])
 
 
-def follow_heights(connection: apsw.Connection) -> None:
-    """Let a change log from before the segments note their blocks, too."""
-    if connection.table_exists("main", "changes"):
-        connection.execute(_FOLLOW_HEIGHTS)
-
-
 def _note(connection: apsw.Connection, cids: Sequence[bytes]) -> None:
     connection.executemany("INSERT INTO changes(cid) VALUES(?)", ((cid,) for cid in cids))
 
@@ -161,7 +153,7 @@ def _follow(connection: apsw.Connection, keeper: str) -> Iterator[Freed]:
     if mark == keeper.encode():
         return
     connection.execute("DELETE FROM marks WHERE name = ?", (_KEEPER,))
-    connection.execute(_BEGIN + _FOLLOW_HEIGHTS)
+    connection.execute(_BEGIN)
     last = b""
     while True:
         page: list[Any] = connection.execute(CIDS_AFTER, (last, _PAGE_ROWS)).fetchall()

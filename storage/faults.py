@@ -189,17 +189,8 @@ class SchemaOutdated(StorageFault, code="E630"):
 
     def __init__(self, path: Path) -> None:
         super().__init__(
-            f"{path} was written by an older Outcry; start its node once, then repeat this"
-        )
-
-
-class SchemaUnreleased(StorageFault, code="E631"):
-    """The file is older than the first release of Outcry."""
-
-    def __init__(self, path: Path, found: int) -> None:
-        super().__init__(
-            f"{path} has layout {found}, from before the first release of Outcry; "
-            "use it with the program that wrote it"
+            f"{path} was written by an older Outcry, and is unchanged; start its node once, which "
+            "converts it as docs/operations/upgrading.md describes, then repeat this"
         )
 
 
@@ -240,17 +231,6 @@ class DiskFull(StorageFault, code="E622"):
         super().__init__(
             f"there is no space to write {path}; free disk space as docs/operations/storage.md "
             "describes, then start again"
-        )
-
-
-class MigrationLacksSpace(StorageFault, code="E651"):
-    """The disk is too small to convert `index.db`, which is left as it was."""
-
-    def __init__(self, path: Path, needed_bytes: int, free_bytes: int) -> None:
-        super().__init__(
-            f"converting {path} needs {-(-needed_bytes // 10**6):,} MB of free disk space, and "
-            f"{free_bytes // 10**6:,} MB are free; free more, or remove old history with outcry "
-            "storage prune --keep, then start again"
         )
 
 

@@ -20,6 +20,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any, Final, Self
 
+import apsw
 import structlog
 
 from outcry.primitives.runtime.locking import Lock
@@ -28,14 +29,14 @@ from outcry.storage._chain import prune_heights, unrecorded, write_records
 from outcry.storage._database import (
     FILE_BYTES_MAX,
     LOG_KEPT_BYTES_MAX,
+    SQLITE_SUFFIXES,
     CommitTimes,
     Readers,
     Writer,
     WriterReads,
 )
 from outcry.storage._holds import PINNED_BYTES_MAX
-from outcry.storage._layout import LAYOUT, PRUNABLE, PRUNABLE_LAYOUT
-from outcry.storage._splitting import IndexMigration
+from outcry.storage._layout import LAYOUT
 from outcry.storage._steps import Freed, in_steps
 from outcry.storage._versions import Progress, establish, silent, version_of
 from outcry.storage.blockstore import SqliteBlockstore, release_block, verify_blocks, write_blocks
@@ -47,9 +48,10 @@ from outcry.storage.faults import (
     IndexInUse,
     IndexMismatch,
     RowsLost,
+    SchemaOutdated,
     SegmentDamaged,
 )
-from outcry.storage.history.database import SqliteHistory
+from outcry.storage.history.database import HISTORY_SUFFIX, SqliteHistory
 from outcry.storage.history.declared import DeclaredTables
 from outcry.storage.history.postgresql.url import DatabaseUrl
 from outcry.storage.history.queries import HistoryQueries
@@ -60,7 +62,7 @@ from outcry.storage.medium import FILES, Medium
 from outcry.storage.pins import Pins
 from outcry.storage.rows import BlockRow, ChainRecord, ChatRow
 from outcry.storage.segments.entries import Entry, RecordCodec, padded_rows, partial_rows, read_rows
-from outcry.storage.segments.files import Tail
+from outcry.storage.segments.files import Segments, Tail, file_faults
 from outcry.storage.segments.orphans import set_aside
 from outcry.storage.tables import Table
 from outcry.storage.view import IndexView, open_readers
@@ -93,12 +95,11 @@ class Index(IndexView, HistoryQueries):
         self._lock = lock
         self._codec = RecordCodec(tables)
         store = writer, self._block_readers, pinned_bytes_max
-        self.blocks: SqliteBlockstore = SqliteBlockstore(*store, segments=self._segments)
-        self.pins: Pins = Pins(*store, self._segments)
+        self.blocks: SqliteBlockstore = SqliteBlockstore(*store, segments=self.segments)
+        self.pins: Pins = Pins(*store, self.segments)
         self.changes = Changes(writer, self._block_readers)
-        if self._segments is not None:
-            self._recover()
-            self._recover_later_segments(medium)
+        self._recover()
+        self._recover_later_segments(medium)
         self.history = (
             History(self, network, partial(SqliteHistory, self.path, tables, medium))
             if history_url is None
@@ -120,11 +121,11 @@ class Index(IndexView, HistoryQueries):
     ) -> Self:
         """The index of `network` at `path`, made when there is none.
 
-        One of an older release is brought up to date, which `progress` hears of. It also gets
+        One of the predecessor is brought up to date, which `progress` hears of. It also gets
         those of the features' `tables` that it lacks. Stored tables that are not among them stay
         as they are. With `history_url` the history is in PostgreSQL, which may be away.
         Errors: `IndexInUse`, `IndexMismatch`, `IndexDamaged`, `SchemaMismatch`,
-            `SchemaUnreleased`, `MigrationRefused`, `TableMismatch`, `DiskFull`, `StorageUnusable`.
+            `SchemaOutdated`, `MigrationRefused`, `TableMismatch`, `DiskFull`, `StorageUnusable`.
         """
         DeclaredTables(tables)  # a mistake in them shows now, although the history opens later
         with ExitStack() as undo:
@@ -140,9 +141,7 @@ class Index(IndexView, HistoryQueries):
                 page_bytes=medium.page_bytes,
             )
             undo.callback(writer.abandon)
-            migration = IndexMigration(writer, tables, medium, progress)
-            migration.run(LAYOUT, partial(_newest, writer, network))
-            _bind_network(writer, network)
+            _establish(writer, network, medium, progress)
             with writer.reading() as connection:
                 connection.pragma("cache_size", -CACHE_KB)
                 connection.pragma("temp_store", "MEMORY")  # for the undo logs of bulk statements
@@ -165,8 +164,7 @@ class Index(IndexView, HistoryQueries):
     ) -> Self:
         """Open an index in the way that needs the least disk space, only to remove data from it.
 
-        The file is migrated only as far as pruning requires. No other process can read it
-        meanwhile, and its log holds one transaction at a time.
+        No other process can read it meanwhile, and its log holds one transaction at a time.
         Errors: those of `open`.
         """
         with ExitStack() as undo:
@@ -174,18 +172,11 @@ class Index(IndexView, HistoryQueries):
             undo.callback(lock.release)
             writer = Writer(path, IndexDamaged, INDEX_BYTES_MAX, alone=True)
             undo.callback(writer.abandon)
+            _establish(writer, network, FILES)
             with writer.reading() as connection:
-                migration = IndexMigration(writer, tables, FILES)
-                version = version_of(connection, path, LAYOUT, IndexDamaged)
-                if version in (None, LAYOUT.version):
-                    migration.run(LAYOUT, partial(_newest, writer, network))
-                migration.remove_unfinished()
-                if version is not None and version < PRUNABLE:
-                    establish(writer, PRUNABLE_LAYOUT, partial(_newest, writer, network))
                 connection.pragma("cache_size", -CACHE_KB)
                 connection.wal_checkpoint()
                 connection.wal_autocheckpoint(1)
-            _bind_network(writer, network)
             readers = WriterReads(writer), WriterReads(writer)
             opened = cls(
                 writer, lock, readers, network, tables, PINNED_BYTES_MAX, FILES, history_url
@@ -350,9 +341,8 @@ class Index(IndexView, HistoryQueries):
         all that is newer stay, whatever `below` says. See `storage.history`.
         """
         below = min(below, restartable_at)
-        if self._segments is not None:
-            yield from self.history.prune("short", below)
-            yield from self.history.prune("long", below)
+        yield from self.history.prune("short", below)
+        yield from self.history.prune("long", below)
         yield from self.prune_blocks(below)
 
     def prune_blocks(self, below: int) -> Iterator[Freed]:
@@ -360,8 +350,7 @@ class Index(IndexView, HistoryQueries):
 
         Errors: those of `History.secure`, because no block is removed before it is indexed.
         """
-        if self._segments is not None:
-            self.history.secure(below - 1)
+        self.history.secure(below - 1)
         yield from self.discard_blocks(below)
 
     def discard_blocks(self, below: int) -> Iterator[Freed]:
@@ -370,10 +359,9 @@ class Index(IndexView, HistoryQueries):
         A history that still needs one of them fails with `HistoryMismatch` from then on.
         """
         yield from in_steps(
-            self._writer, partial(prune_heights, segments=self._segments, below=below)
+            self._writer, partial(prune_heights, segments=self.segments, below=below)
         )
-        if self._segments is not None:
-            yield from in_steps(self._writer, self._segments.remove_unused)
+        yield from in_steps(self._writer, self.segments.remove_unused)
 
     def carry_over(self, old: "Index") -> None:
         """Copy the pins, chat messages and candles of `old` into this new index.
@@ -406,7 +394,7 @@ class Index(IndexView, HistoryQueries):
         Errors: `DiskFull`, `StorageUnusable`; then nothing has changed.
         """
         self._writer.shrink()
-        if self._segments is not None and self.history.url is None:
+        if self.history.url is None:
             for _ in HistorySpace(self.history).release():
                 pass
 
@@ -434,6 +422,29 @@ class Index(IndexView, HistoryQueries):
             connection.execute(sql, (number, *values))
             if not connection.changes():
                 raise IndexContradiction(f"a change of rollup block {number}, which it lacks")
+
+
+def _establish(writer: Writer, network: bytes, medium: Medium, progress: Progress = silent) -> None:
+    """Create the tables of a network's index, or bring them up to date."""
+    with writer.reading() as connection:
+        try:
+            is_new = version_of(connection, writer.path, LAYOUT, IndexDamaged) is None
+        except SchemaOutdated:  # closing would write its log back
+            connection.config(apsw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1)
+            raise
+    if is_new:
+        _set_orphans_aside(writer.path, medium)
+    establish(writer, LAYOUT, partial(_newest, writer, network), progress)
+    _bind_network(writer, network)
+
+
+def _set_orphans_aside(path: Path, medium: Medium) -> None:
+    """Keep a new index from using the segments and the history of a lost one."""
+    history = [Path(f"{path}{HISTORY_SUFFIX}{end}") for end in SQLITE_SUFFIXES]
+    with file_faults(folder := Segments(path, medium).folder):
+        orphans = list(filter(medium.exists, history))
+        orphans += [folder] if medium.names(folder) else []
+    set_aside(path, orphans, medium)
 
 
 def _newest(writer: Writer, network: bytes) -> object:

@@ -32,15 +32,7 @@ from outcry.primitives import codec
 from outcry.primitives.runtime.locking import Lock
 from outcry.storage import faults
 from outcry.storage._database import Writer
-from outcry.storage._versions import (
-    RELEASE_TABLE,
-    Layout,
-    Migration,
-    Progress,
-    establish,
-    name_release,
-    silent,
-)
+from outcry.storage._versions import RELEASE_TABLE, Layout, Migration, Progress, establish, silent
 from outcry.storage.medium import FILES, Medium
 
 JOURNAL_BYTES_MAX: Final = 268_435_456  # a larger file: DiskFull; pruning keeps it far below
@@ -67,6 +59,11 @@ _SLOT: Final = """SELECT pruned, value, sum FROM once
     LEFT JOIN entries ON entries.kind = ?1 AND key = ?2 WHERE once.kind = ?1"""
 
 
+def _name_release(connection: apsw.Connection) -> None:
+    """The file says which release of Outcry opens it."""
+    connection.execute(RELEASE_TABLE)
+
+
 def _index_keys(connection: apsw.Connection) -> None:
     """The keys of entries get an index of their own.
 
@@ -87,8 +84,9 @@ CREATE TABLE once(kind TEXT PRIMARY KEY, pruned BLOB) STRICT, WITHOUT ROWID;
 """
     + _ENTRIES_TABLE
     + RELEASE_TABLE,
-    first=1,
-    migrations=(Migration("0.2.0", name_release), Migration("0.4.0", _index_keys)),
+    first=1,  # a signer's journal and retired ones come here without the predecessor
+    first_release="0.1.0",
+    migrations=(Migration("0.2.0", _name_release), Migration("0.4.0", _index_keys)),
     readable=1,
 )
 

@@ -5,7 +5,6 @@ disk that fails on purpose. The default is `FILES`, the real one.
 """
 
 import os
-import shutil
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
@@ -71,9 +70,6 @@ class Medium(Protocol):
     def names(self, folder: Path) -> list[str]:
         """Return the names in a folder, or none if it does not exist. Errors: OSError."""
 
-    def free_bytes(self, folder: Path) -> int:
-        """Return by how much the files in a folder can grow. Errors: OSError."""
-
     def sync_directory(self, path: Path) -> None:
         """Make new and removed names in the directory `path` durable."""
 
@@ -118,9 +114,6 @@ class Files:
 
     def names(self, folder: Path) -> list[str]:
         return sorted(path.name for path in folder.iterdir()) if folder.exists() else []
-
-    def free_bytes(self, folder: Path) -> int:
-        return shutil.disk_usage(folder).free
 
     def sync_directory(self, path: Path) -> None:
         sync_directory(path)

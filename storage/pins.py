@@ -117,7 +117,7 @@ class Pins(KnownPins):
     """The pins of one index. Threads may share it; one process has an index open for writing."""
 
     def __init__(
-        self, writer: Writer, readers: Reading, bytes_max: int, segments: Segments | None
+        self, writer: Writer, readers: Reading, bytes_max: int, segments: Segments
     ) -> None:
         """All pins together hold at most `bytes_max`, loose blocks included."""
         super().__init__(readers, bytes_max)
@@ -189,8 +189,6 @@ class Pins(KnownPins):
 
         Blocks that come meanwhile may stay for the next time.
         """
-        if self._segments is None:  # the table has the chain too, and nothing marks its blocks
-            return iter(())
         return in_steps(self._writer, self._collect)
 
     def _collect(self, connection: apsw.Connection) -> Iterator[Freed]:

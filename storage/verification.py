@@ -49,7 +49,7 @@ class Finding:
 def verify(
     readers: Readers,
     blocks: StoredBlocks,
-    segments: Segments | None,
+    segments: Segments,
     progress: Callable[[int], None],
 ) -> Iterator[Finding]:
     """All that is wrong; `progress` hears how many blocks were read.
@@ -99,7 +99,7 @@ def check_file(path: Path) -> None:
 def _check_chain(
     readers: Readers,
     blocks: StoredBlocks,
-    segments: Segments | None,
+    segments: Segments,
     progress: Callable[[int], None],
 ) -> Iterator[Finding]:
     select = """SELECT now.height, now.block, now.batch, before.block, before.batch
@@ -107,7 +107,7 @@ def _check_chain(
         WHERE now.height > ? ORDER BY now.height LIMIT ?"""
     height, read = -1, 0
     while page := _rows(readers, select, height, _PAGE_BLOCKS):
-        damages = inspect(readers, segments, page[0][0], page[-1][0])[0] if segments else []
+        damages = inspect(readers, segments, page[0][0], page[-1][0])[0]
         damaged = {cid for damage in damages for cid in damage.cids}  # a pin may have a good copy
         for row in (damage.row for damage in damages if damage.has_bad_rows):
             yield Finding("without rows", row.block, row.height)

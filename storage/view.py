@@ -16,7 +16,7 @@ from outcry.primitives.runtime.closing import Closing
 from outcry.storage._chain import ORIGIN_MARK
 from outcry.storage._database import CommitTimes, ReaderPool, Readers
 from outcry.storage._holds import PINNED_BYTES_MAX
-from outcry.storage._layout import LAYOUT, is_split
+from outcry.storage._layout import LAYOUT
 from outcry.storage._reading import (
     QUERY_MS_MAX,
     QUERY_READERS,
@@ -26,13 +26,7 @@ from outcry.storage._reading import (
 )
 from outcry.storage._versions import check_readable
 from outcry.storage.blockstore import BlockstoreStatistics, StoredBlocks
-from outcry.storage.faults import (
-    IndexDamaged,
-    IndexMismatch,
-    IndexMissing,
-    SchemaOutdated,
-    SegmentDamaged,
-)
+from outcry.storage.faults import IndexDamaged, IndexMismatch, IndexMissing, SegmentDamaged
 from outcry.storage.history.database import HISTORY_SUFFIX
 from outcry.storage.medium import FILES, Medium
 from outcry.storage.pins import KnownPins, PinStatistics
@@ -95,9 +89,8 @@ class IndexView(Closing, Queries):
         self.path = path
         self.rows_wanted_at: int | None = None
         """The height at which `stored_rows` has met rows that were mended only in part."""
-        with readers.reading() as connection:
-            self._segments = Segments(path, medium) if is_split(connection) else None
-        self.blocks = StoredBlocks(block_readers, self._segments)
+        self.segments = Segments(path, medium)
+        self.blocks = StoredBlocks(block_readers, self.segments)
         self.pins = KnownPins(block_readers, pinned_bytes_max)
 
     @classmethod
@@ -105,7 +98,7 @@ class IndexView(Closing, Queries):
         """The index of `network` at `path`, even if another process has it open.
 
         Errors: `IndexMissing`, `IndexMismatch`, `IndexDamaged`, `SchemaMismatch`,
-            `SchemaOutdated`, `SchemaUnreleased`, `StorageUnusable`.
+            `SchemaOutdated`, `StorageUnusable`.
         """
         if not path.exists():
             raise IndexMissing(path)
@@ -124,13 +117,6 @@ class IndexView(Closing, Queries):
             found = connection.execute("SELECT id FROM network").get
         if found != network:
             raise IndexMismatch(path, found or b"")
-
-    @property
-    def segments(self) -> Segments:
-        """The files with the chain. Errors: `SchemaOutdated` if the index has none yet."""
-        if self._segments is None:
-            raise SchemaOutdated(self.path)
-        return self._segments
 
     def stored_rows(self, first: int, bytes_max: int) -> list[StoredRows]:
         """Return the rows of the blocks from height `first` on, until they exceed `bytes_max`.
@@ -194,7 +180,7 @@ class IndexView(Closing, Queries):
             page = connection.pragma("page_size")
             size = connection.pragma("page_count") * page
             free = connection.pragma("freelist_count") * page
-            segment_bytes = 0 if self._segments is None else self._segments.size(connection)
+            segment_bytes = self.segments.size(connection)
         history_bytes = 0
         with suppress(OSError):  # the history is not opened, so that its failures do not matter
             history_bytes = Path(f"{self.path}{HISTORY_SUFFIX}").stat().st_size
@@ -233,7 +219,7 @@ class IndexView(Closing, Queries):
         `progress` hears how many blocks were read.
         Errors: `IndexDamaged` when the file itself cannot be read any further.
         """
-        return verify(self._block_readers, self.blocks, self._segments, progress)
+        return verify(self._block_readers, self.blocks, self.segments, progress)
 
     def check_history(self) -> None:
         """Read the history's whole file, if there is one. Errors: `IndexDamaged`."""

@@ -33,11 +33,11 @@ async def record_flow(
     """Write every line of a market's flow since the genesis, oldest first; how many.
 
     `count` hears how many blocks are done. Errors: `UnknownSymbol`, `CheckFailed`,
-    `NodeUnreachable`, `RefusedByNode`.
+    `NodeUnreachable`, `RefusedByNode`, `EarlierRules`.
     """
     grid = viewer.grid(market)
-    writer, recorder = FlowWriter(file, grid), Recorder(grid.market)
     execution = new_execution(viewer.genesis)
+    writer, recorder = FlowWriter(file, grid), Recorder(grid.market)
     newest = (await viewer.status()).height
     with tempfile.TemporaryDirectory(prefix="outcry-flow-") as folder:
         archive = Path(folder, "part.car")

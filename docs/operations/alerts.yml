@@ -177,6 +177,7 @@ groups:
           description: >-
             A version of the protocol that this program does not know will start then; that is
             certain. Install a release that knows it, and restart the node: see docs/operations/upgrading.md.
+      # Only release 0.4.0 has this metric, while it brings an older network to version 10.
       - alert: OutcryUnsafeProtocol
         expr: outcry_ledger_protocol_known_faults > 0
         labels:

@@ -56,15 +56,15 @@ class Replayed:
 def replay(archive: Path, genesis: NetworkGenesis, *further: Path) -> Replayed:
     """Replay all of an archive, or of several that follow on each other.
 
-    Errors: `CheckFailed`, `StateCorrupt`, and those of `storage.archive`.
+    Errors: `CheckFailed`, `StateCorrupt`, `EarlierRules`, and those of `storage.archive`.
     """
+    execution = new_execution(genesis)
     blocks, batches = read_archives((archive, *further), genesis.network_id())
     if not blocks:
         raise CheckFailed(
             f"{archive} contains no blocks; export the blocks again, from another node"
         )
     commits, _ = follow(blocks, genesis)
-    execution = new_execution(genesis)
     exchange = execution.exchange
     roots: dict[int, bytes] = {}
     supply = [0] * len(genesis.exchange.tokens)
@@ -99,7 +99,7 @@ def replay(archive: Path, genesis: NetworkGenesis, *further: Path) -> Replayed:
 
 
 def new_execution(genesis: NetworkGenesis) -> Execution:
-    """An execution of a network's blocks from the first one on."""
+    """An execution of a network's blocks from the first one on. Errors: `EarlierRules`."""
     return Execution(State.first(genesis), genesis.domain(), on_result=lambda _: None)
 
 

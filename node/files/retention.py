@@ -28,7 +28,6 @@ PEERS_SHARE: Final = 0.1  # of the space for history stays for the blocks with w
 SLICE_SHARE: Final = 0.005  # of the stored heights, but at most
 SLICE_HEIGHTS_MAX: Final = 10_000  # of blocks: their files are deleted at the end of a slice
 ROW_SLICE_HEIGHTS_MAX: Final = 100_000  # of rows: each slice also reads the old open orders
-UNSPLIT_FREE_SHARE: Final = 0.05  # is freed in a database of 0.3.0, which returns no disk space
 _GB: Final = 10**9
 
 Kind = Literal["blocks", "short", "long"]
@@ -90,17 +89,12 @@ class _Round:
         self._index = index
         self._newest = found.height or 0
         self._end = removable_heights(found, restartable_at).stop
-        self._is_split = found.segment_bytes > 0
         self._is_disk_short = disk.needs_pruning
-        is_local = self._is_split and index.history.url is None
+        is_local = index.history.url is None
         self._rows = HistorySpace(index.history) if is_local else None
         self._row_bytes_min = disk.history_bytes_min(found)
-        if self._is_split:
-            taken = found.segment_bytes + (found.history_bytes if is_local else 0)
-            self._disk_bytes_max = taken - disk.wanted_bytes
-        else:
-            wanted = min(disk.wanted_bytes, int(UNSPLIT_FREE_SHARE * found.bytes))
-            self._disk_bytes_max = chain_bytes(found) + found.free_bytes - wanted
+        taken = found.segment_bytes + (found.history_bytes if is_local else 0)
+        self._disk_bytes_max = taken - disk.wanted_bytes
 
     def run(self) -> Iterator[Freed]:
         if self._unit == "heights":
@@ -119,8 +113,7 @@ class _Round:
 
     def _sizes(self, found: IndexStatistics) -> tuple[int, int]:
         """Return the bytes of the blocks, and those of the rows."""
-        block_bytes = found.segment_bytes if self._is_split else chain_bytes(found)
-        return block_bytes, 0 if self._rows is None else self._rows.used_bytes()
+        return found.segment_bytes, 0 if self._rows is None else self._rows.used_bytes()
 
     def _next_slice(self) -> tuple[Kind, int] | None:
         """Return the kind to remove next for lack of space, and the height below which."""

@@ -123,6 +123,7 @@ class Commands(Group):
 
     def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
         """Read the options of `outcry` itself, or `help all`."""
+        ctx.meta["words"] = tuple(args)
         ctx.meta["shows_all"] = args[1:] == ["all"] and args[0] in HELP_WORDS
         return super().parse_args(ctx, args[:1] if ctx.meta["shows_all"] else args)
 

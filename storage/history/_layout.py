@@ -5,7 +5,7 @@ Large tables grow at their end, and their indexes over accounts and ids are defe
 
 from typing import Final
 
-from outcry.storage._versions import RELEASE_TABLE, Layout, Migration
+from outcry.storage._versions import RELEASE_TABLE, Layout
 from outcry.storage.history._runs import RUN_TABLES, DeferredIndex
 
 ID_PREFIX_BYTES: Final = 8  # of a transaction's id are indexed; the row has all of it
@@ -115,7 +115,8 @@ CREATE TABLE rejections(
 LAYOUT: Final = Layout(
     application=0x4F544831,  # "OTH1"
     tables=RELEASE_TABLE + RUN_TABLES + TABLES,
-    first=0,
-    migrations=(Migration("0.4.0", None),),
+    first=1,
+    first_release="0.4.0",
+    migrations=(),
     readable=1,
 )

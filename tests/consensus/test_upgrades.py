@@ -63,13 +63,14 @@ def test_a_version_starts_after_the_notice_once_four_fifths_have_announced_it():
     assert [upgrades.see(block(epoch)) for epoch in range(3, 7)] == [1, 1, 2, 2]
 
 
-def test_a_fix_starts_with_the_next_epoch_once_four_fifths_have_announced_it():
+def test_a_fix_has_one_epoch_of_notice_once_four_fifths_have_announced_it():
     upgrades, fix = began(1, 1, 1, 1, 1, notice=24), marked_as_fix(TWO)
     assert upgrades.see(block(1, all_say(range(3), fix))) == 1
     assert upgrades.see(block(2, all_say(range(4), fix))) == 1
-    assert upgrades.see(block(3)) == 2
+    assert upgrades.see(block(3, all_say(range(4), fix))) == 1
+    assert first_unknown(upgrades.starts, []) == (2, 4)
+    assert upgrades.see(block(4)) == 2
     assert len(upgrades.unaware) == 1
-    assert first_unknown(upgrades.starts, []) == (2, 3)
 
 
 def test_a_fix_does_not_shorten_the_notice_of_the_versions_around_it():
@@ -202,22 +203,7 @@ def test_who_comes_to_a_network_of_a_later_version_is_to_know_it():
     assert upgrades.unaware == frozenset()
 
 
-# ---- nodes that began without the past -----------------------------------------------------------
-
-
-def test_a_node_of_the_first_release_learns_what_became_certain_before():
-    upgrades = Upgrades(first_record(committee(1, 1, 1, 1, 1), 1, is_whole=False))
-    starts = [Start(TWO, 8)]
-    said = [
-        SimpleNamespace(author=place, answer=codec.encode(Announcement([TWO], starts)))
-        for place in range(4)
-    ]
-    upgrades.see(SimpleNamespace(epoch=7, links=said))
-    assert upgrades.see(block(8)) == 2
-    assert upgrades.starts == (Start(TWO, 8),)
-
-
-def test_a_node_that_has_seen_everything_believes_nobody():
+def test_a_start_that_validators_only_claim_does_not_count():
     upgrades = began(1, 1, 1, 1, 1)
     starts = [Start(TWO, 2)]
     answer = codec.encode(Announcement([], starts))
@@ -292,29 +278,13 @@ def test_what_was_certain_stays_so_and_was_told_before_it_started(chain, powers,
         assert all(start.epoch >= epoch + notice for start in upgrades.starts[len(before) :])
 
 
-@pytest.mark.parametrize("liar", [False, True])
-@pytest.mark.parametrize("joined", [11, 12, 13, 14])
-def test_a_late_node_of_the_first_release_comes_to_the_same_start(joined, liar):
-    """Four of five had announced version 2 before it began to count; then one of them says nothing,
-    or something else, of what is certain."""
-    whole, late = began(1, 1, 1, 1, 1, notice=4), None
-    whole.see(block(10, all_say(range(4), TWO)))
-    whole.see(block(11))
-    for epoch in range(11, 20):
-        if epoch == joined:
-            late = Upgrades(first_record(committee(1, 1, 1, 1, 1), 4, is_whole=False))
-        told = {place: list(whole.starts) for place in range(3)}
-        if liar:
-            told[3] = [Start(TWO, 30)]
-        links = [
-            SimpleNamespace(author=place, answer=codec.encode(Announcement([TWO], starts)))
-            for place, starts in told.items()
-        ]
-        version = whole.see(SimpleNamespace(epoch=epoch, links=links))
-        if late is not None:
-            found = late.see(SimpleNamespace(epoch=epoch, links=links))
-            assert epoch == joined or (found, late.starts) == (version, whole.starts)
-    assert whole.version == 2
+def test_the_record_of_the_predecessor_is_converted():
+    upgrades = began(1, 1, 1)
+    upgrades.see(block(1, all_say(range(3), TWO)))
+    upgrades.see(block(2, all_say(range(2), TWO, THREE)))
+    record = upgrades.record()
+    data = codec.encode([record.epoch, record.notice, record.starts, record.voters, True])
+    assert UPGRADES.unpack({"upgrades": sections.Section("upgrades", 1, data)}) == record
 
 
 def test_a_network_that_begins_with_a_later_version_has_it_at_once_and_nobody_is_unaware():

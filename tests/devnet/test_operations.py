@@ -15,7 +15,10 @@ pytestmark = pytest.mark.cluster
 
 FOLDER = Path(__file__).resolve().parents[2] / "docs" / "operations"
 WAIT_S = 60
-OF_PROMETHEUS = {"up"}  # made by the one that scrapes
+OF_OTHERS = {
+    "up",  # made by the one that scrapes
+    "outcry_ledger_protocol_known_faults",  # by the predecessor, while it runs an older network
+}
 OF_PROVEN_MARKETS = "outcry_proven_"  # this network has none; tests/features/proven checks them
 WORDS = re.compile(r"\b(?:outcry_\w+|process_\w+|up)\b")
 
@@ -54,7 +57,7 @@ async def samples(cluster, name):
 
 
 async def test_a_validator_shows_every_metric_that_dashboard_and_alerts_ask_for(outcry_cluster):
-    shown = {item.name for item in await samples(outcry_cluster, "v1")} | OF_PROMETHEUS
+    shown = {item.name for item in await samples(outcry_cluster, "v1")} | OF_OTHERS
     asked = {(who, name) for who, query in queries() for name in WORDS.findall(query)}
     asked = {item for item in asked if not item[1].startswith(OF_PROVEN_MARKETS)}
     assert len(asked) > 50

@@ -18,7 +18,6 @@ from tests.exchange.world import World, buy, sell
 IOC = Lifetime.IOC
 BANDED = MarketRules(band_ppm=50_000, halt_ms=1_000)
 WHY_IT_ENDS = {
-    "exchange/first_release.py _resting": "walks a list that was read from finite bytes",
     "features/loans/rules/watch.py begin_block": "each step deletes an applicant",
     "exchange/matching/auctions.py clear": "each step uses up a level of one side",
     "exchange/matching/book.py orders": "walks a queue, to which nobody adds meanwhile",

@@ -57,7 +57,6 @@ GROUPS = (
     "leases",
     "naming",
     "versions",
-    "stored",
     "perpetuals",
     "notes",
     "loans",

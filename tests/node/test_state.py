@@ -4,15 +4,19 @@ like the others."""
 from collections import defaultdict
 
 import pytest
+from msgspec.structs import replace
 
 from outcry.devnet.lab.participation import short_cast, simulate
 from outcry.devnet.lab.participation.run import BLOCKS_MIN
+from outcry.exchange.core_state import TIME
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State, read_state, write_state
 from outcry.node.faults import SnapshotInvalid
 from outcry.node.keys import create_keys
+from outcry.node.upgrade.conversion import HANDOVER, Handover
 from outcry.node.validators.participation import Participation
 from outcry.primitives import sections
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.primitives.sections import Section
 from tests.node.api.api_people import make_genesis
 
@@ -68,6 +72,21 @@ def test_the_state_of_a_network_that_begins_is_its_genesis(kind):
     state = State.first(genesis)
     again = read_state(kind(write_state(state)), genesis)
     assert (again.exchange.root, again.batch) == (state.exchange.root, None)
+
+
+def test_a_state_of_the_version_before_opens_only_if_it_was_handed_over_for_this_one():
+    genesis = make_genesis([create_keys()], staked=True)
+    data = write_state(State.first(genesis))
+    kept = sections.read(data)
+    kept[TIME.name] = TIME.pack(replace(TIME.unpack(kept), version=PROTOCOL_VERSION - 1))
+
+    def marked(*versions):
+        return sections.write([*kept.values(), *(HANDOVER.pack(Handover(v)) for v in versions)])
+
+    for earlier in (marked(), marked(PROTOCOL_VERSION - 1)):
+        with pytest.raises(SnapshotInvalid, match=f"of version {PROTOCOL_VERSION - 1} of the"):
+            read_state(earlier, genesis)
+    assert write_state(read_state(marked(PROTOCOL_VERSION), genesis)) == data
 
 
 def test_what_is_no_state_is_refused():

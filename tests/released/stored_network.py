@@ -5,6 +5,7 @@ import re
 import shutil
 import tarfile
 from dataclasses import dataclass
+from hashlib import sha256
 from pathlib import Path
 
 from outcry.client import Wallet
@@ -72,6 +73,16 @@ def unpack(release: str, to: Path, name: str = "network") -> StoredNetwork:
         archive.extractall(to)
     _forget_ports(to / "network" / "cluster.json")
     return StoredNetwork(release, to)
+
+
+def contents(folder: Path) -> dict[Path, bytes]:
+    """The digests of all files in a folder, but for locks and what SQLite's readers leave."""
+    return {
+        path: sha256(data).digest()
+        for path in folder.rglob("*")
+        if path.is_file() and not path.name.endswith((".lock", "-shm"))
+        if (data := path.read_bytes())
+    }
 
 
 def _forget_ports(file: Path) -> None:

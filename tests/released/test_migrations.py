@@ -1,8 +1,8 @@
 """Databases of released versions open whole, whatever happens while they are brought up to date."""
 
-import shutil
 import tomllib
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -11,7 +11,6 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from outcry.node.files.retention import prune_history
 from outcry.node.tables import feature_tables
 from outcry.storage import (
     DiskFull,
@@ -20,7 +19,6 @@ from outcry.storage import (
     Journal,
     MigrationProgress,
     SlotTaken,
-    _splitting,
     _transfer,
     _versions,
     inspect_journal,
@@ -39,12 +37,10 @@ from outcry.storage.faults import (
     MigrationRefused,
     SchemaMismatch,
     SchemaOutdated,
-    SchemaUnreleased,
 )
 from outcry.storage.history.database import SqliteHistory
 from outcry.storage.journal import entry_sum
-from tests.released.single_file import copy_into_single_file
-from tests.released.stored_network import FIRST_RELEASE, HERE, StoredNetwork
+from tests.released.stored_network import FIRST_RELEASE, HERE, RELEASES, StoredNetwork, contents
 from tests.storage.crashes import every_crash
 
 OWNER, NETWORK = b"o" * 32, b"n" * 32
@@ -52,8 +48,17 @@ LAYOUTS = {"index.db": index_module, "journal.db": journal_module}
 FILES = tuple(LAYOUTS)
 STRIDES = {"index.db": 1_499, "journal.db": 997}  # calls between two kills
 Rows = dict[str, list[tuple[object, ...]]]
-# For tests that need a file with all migrations before it, or that take long with a larger one.
 of_first_release = pytest.mark.parametrize("stored", [FIRST_RELEASE], indirect=True)
+of_last_release = pytest.mark.parametrize("stored", [RELEASES[-1]], indirect=True)
+
+
+def of_files(*cases: tuple[str, str]) -> pytest.MarkDecorator:
+    return pytest.mark.parametrize(("opener", "stored"), cases, indirect=True)
+
+
+LAST_INDEX, FIRST_JOURNAL = ("index.db", RELEASES[-1]), ("journal.db", FIRST_RELEASE)
+of_oldest_files = of_files(LAST_INDEX, FIRST_JOURNAL)
+of_all_files = of_files(LAST_INDEX, *(("journal.db", release) for release in RELEASES))
 
 
 def schema(path: Path) -> set[str]:
@@ -83,16 +88,6 @@ def rows(path: Path) -> Rows:
     }
     database.close()
     return {name: held for name, held in found.items() if held}
-
-
-def rows_in_layout_of(template: Path, path: Path) -> Rows:
-    """All rows of a file. Those of a split index are put back into the tables of `template`."""
-    found = rows(path)
-    if "segments" not in found:
-        return found
-    copy_into_single_file(path, template)
-    added = found.keys() - {"segments", "locations"}
-    return {table: found[table] for table in added} | rows(template)
 
 
 def version(path: Path) -> int:
@@ -133,7 +128,7 @@ class Opener:
             ).close()
 
 
-@pytest.fixture(params=FILES)
+@pytest.fixture
 def opener(request: pytest.FixtureRequest, stored: StoredNetwork) -> Opener:
     return Opener(request.param, stored.id, stored.consensus_key("v1"))
 
@@ -144,6 +139,7 @@ def old(opener: Opener, stored: StoredNetwork, tmp_path: Path) -> Path:
     return stored.copy(opener.file, "v1", tmp_path)
 
 
+@of_all_files
 def test_a_migrated_file_has_the_tables_of_a_new_one(
     opener: Opener, old: Path, tmp_path: Path
 ) -> None:
@@ -156,6 +152,7 @@ def test_a_migrated_file_has_the_tables_of_a_new_one(
     assert version(old) == version(tmp_path / "new.db") == LAYOUTS[opener.file].LAYOUT.version
 
 
+@of_all_files
 @pytest.mark.parametrize("node", ["v0", "v1"])  # v0 was killed, and its newest writes are in a log
 def test_all_is_there_that_was(
     opener: Opener, stored: StoredNetwork, node: str, tmp_path: Path
@@ -163,37 +160,26 @@ def test_all_is_there_that_was(
     old = stored.copy(opener.file, node, tmp_path)
     opener.owner = stored.consensus_key(node)
     before = rows(old)
-    template = shutil.copy(old, tmp_path / "template")
     opener(old)
-    after = rows_in_layout_of(template, old)
-    own = after.get("own_withdrawals", [])
-    totals, pins = after.get("pin_totals", []), before.get("pins", [])
-    assert after.keys() - before.keys() <= {"own_withdrawals", "pin_totals"}
+    after = rows(old)
     assert {table: after.get(table) for table in before} == before
-    assert sum(row[1] for row in totals) == len(pins)
-    assert sum(row[2] for row in totals) == sum(row[4] for row in pins)
     assert sum(map(len, before.values())) > 1_000
-    given = {row[1:] for row in before.get("given", [])}
-    withdrawals = [row for row in before.get("withdrawals", []) if row[1:3] not in given]
-    assert set(own) == {(row[3], *row[1:3]) for row in withdrawals}
 
 
-@of_first_release
+@of_files(FIRST_JOURNAL)
 def test_progress_is_told_once(opener: Opener, old: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    for module in (_versions, _splitting):
-        monkeypatch.setattr(module, "PROGRESS_INTERVAL_S", float("inf"))
+    monkeypatch.setattr(_versions, "PROGRESS_INTERVAL_S", float("inf"))
     opener(old)
-    steps = sum(one.change is not None for one in LAYOUTS[opener.file].LAYOUT.migrations)
-    steps += opener.file == "index.db"  # the split
-    last = [(steps, steps)] * (1 + (opener.file == "index.db"))  # comparing, and freeing space
+    steps = len(journal_module.LAYOUT.migrations)
     told = [(one.step, one.steps) for one in opener.heard]
-    assert told == [*((step, steps) for step in range(steps + 1)), *last]
+    assert told == [*((step, steps) for step in range(steps + 1)), (steps, steps)]
     assert opener.heard[1].what == "The file says which release of Outcry opens it."
     opener.heard.clear()
     opener(old)
     assert opener.heard == []
 
 
+@of_oldest_files
 def test_a_file_of_a_later_release_is_refused_with_the_release_that_opens_it(
     opener: Opener, old: Path
 ) -> None:
@@ -208,21 +194,30 @@ def test_a_file_of_a_later_release_is_refused_with_the_release_that_opens_it(
         opener(old)
 
 
-def test_files_name_no_release_that_is_still_to_come(opener: Opener) -> None:
+@pytest.mark.parametrize("file", FILES)
+def test_files_name_no_release_that_is_still_to_come(file: str) -> None:
     project = tomllib.loads((HERE.parents[1] / "pyproject.toml").read_text())["project"]
-    named = [one.release for one in LAYOUTS[opener.file].LAYOUT.migrations]
+    layout = LAYOUTS[file].LAYOUT
+    named = [layout.first_release, *(one.release for one in layout.migrations)]
     releases = [[int(part) for part in release.split(".")] for release in named]
     assert releases == sorted(releases)
     assert releases[-1] <= [int(part) for part in project["version"].split(".")]
 
 
-def test_a_file_from_before_the_first_release_is_left_alone(opener: Opener, old: Path) -> None:
-    change(old, "PRAGMA user_version = 0")
-    with pytest.raises(SchemaUnreleased, match="the program that wrote it"):
-        opener(old)
-    assert version(old) == 0
+@pytest.mark.parametrize("stored", RELEASES[:-1], indirect=True)
+@pytest.mark.parametrize("node", ["v0", "v1"])
+def test_an_index_from_before_the_predecessor_is_refused_unchanged(
+    stored: StoredNetwork, node: str, tmp_path: Path
+) -> None:
+    old = stored.copy("index.db", node, tmp_path)
+    before = contents(tmp_path)
+    for opening in (IndexView.open, Index.open, partial(Index.open_for_pruning, tables=())):
+        with pytest.raises(SchemaOutdated, match="start its node once"):
+            opening(old, stored.id)
+        assert contents(tmp_path) == before
 
 
+@of_oldest_files
 def test_a_file_of_another_network_is_left_alone(opener: Opener, old: Path) -> None:
     opener.network, before = bytes(32), version(old)
     with pytest.raises((IndexMismatch, JournalMismatch)):
@@ -252,20 +247,18 @@ def longer(opener: Opener, monkeypatch: pytest.MonkeyPatch) -> Layout:
     return made
 
 
-@of_first_release
+@of_oldest_files
 @pytest.mark.process
 def test_a_migration_that_is_killed_has_done_nothing_and_the_next_start_does_all(
     opener: Opener, old: Path, longer: Layout, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(_versions, "_STEPS", 2_000)  # Python hears of them, and can be killed there
     before, versions = rows(old), set()
-    template = shutil.copy(old, old.with_name("template"))
 
     def check() -> None:
         versions.add(version(old))
-        found = rows_in_layout_of(template, old)
-        for added in ("ballast", "own_withdrawals", "pin_totals"):
-            assert found.pop(added, []) == [] or version(old) == longer.version
+        found = rows(old)
+        assert found.pop("ballast", []) == [] or version(old) == longer.version
         assert found == before
 
     assert every_crash(lambda: opener(old), STRIDES[opener.file], check) > 20
@@ -274,12 +267,12 @@ def test_a_migration_that_is_killed_has_done_nothing_and_the_next_start_does_all
     assert versions == {longer.first, longer.version}
 
 
+@of_oldest_files
 def test_without_enough_room_nothing_changes(opener: Opener, old: Path, longer: Layout) -> None:
     before = rows(old), version(old)
     with pytest.raises(DiskFull, match="free disk space"):
         opener(old, bytes_max=old.stat().st_size + 1_000_000)
     assert (rows(old), version(old)) == before
-    assert not [*old.parent.glob("*-[hm]*"), *old.parent.rglob("*.car")]
     opener(old)
     assert version(old) == longer.version
 
@@ -360,37 +353,10 @@ def test_the_next_key_goes_on_from_an_older_journal(stored: StoredNetwork, tmp_p
     journal.close()
 
 
-def test_a_full_disk_costs_an_unsplit_file_some_blocks_and_only_once(
-    stored: StoredNetwork, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    old, oldest = stored.copy("index.db", "v1", tmp_path), []
-    if version(old) < index_module.PRUNABLE:
-        return
-    full = shutil.disk_usage(tmp_path)._replace(free=0)
-    monkeypatch.setattr(shutil, "disk_usage", lambda _path: full)
-    with Index.open_for_pruning(old, stored.id, feature_tables()) as index:
-        for keep in ("auto", "auto", "10 heights"):
-            list(prune_history(index, keep, restartable_at=10**6))
-            oldest.append(index.oldest().height)
-        assert 1 < oldest[0] == oldest[1] < oldest[2] == index.newest().height - 9
-
-
-def test_pruning_migrates_only_a_file_that_lacks_its_tables(
-    stored: StoredNetwork, tmp_path: Path
-) -> None:
-    old = stored.copy("index.db", "v1", tmp_path)
-    before = version(old)
-    with Index.open_for_pruning(old, stored.id, feature_tables()) as index:
-        list(index.prune(20, restartable_at=20))
-        assert index.statistics().oldest == 20
-    assert version(old) == max(before, index_module.PRUNABLE)
-    with Index.open(old, stored.id, tables=feature_tables()) as index:
-        assert (index.statistics().oldest, list(index.verify())) == (20, [])
-
-
 # ---- reading without changing ------------------------------------------------------------------
 
 
+@of_last_release
 def test_a_look_leaves_old_files_to_the_release_that_wrote_them(
     stored: StoredNetwork, tmp_path: Path
 ) -> None:
@@ -403,7 +369,7 @@ def test_a_look_leaves_old_files_to_the_release_that_wrote_them(
     assert (version(index), version(journal)) == versions
 
 
-@of_first_release
+@of_last_release
 def test_what_cannot_be_read_as_it_is_waits_for_its_node(
     stored: StoredNetwork, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

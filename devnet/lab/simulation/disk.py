@@ -13,7 +13,6 @@ sector or within one. Names of files are durable after a sync of their directory
 
 import itertools
 import random
-import sys
 import weakref
 from collections.abc import Mapping
 from dataclasses import astuple, dataclass
@@ -134,9 +133,6 @@ class Disk:
     def _below(self, root: Path) -> list[Path]:
         paths = map(Path, self._files)
         return [path.relative_to(root) for path in paths if path.is_relative_to(root)]
-
-    def free_bytes(self, _folder: Path) -> int:
-        return sys.maxsize if self.bytes_max is None else max(0, self.bytes_max - self._size())
 
     def sync_directory(self, _path: Path) -> None:
         """Make names durable: there is one directory."""

@@ -17,6 +17,7 @@ from outcry.node.files.space import DiskSpace, chain_bytes
 from outcry.node.sync.snapshots.resync import HISTORY_PREFIX
 from outcry.primitives.faults import Fault
 from outcry.storage import DAY_MS, IndexView
+from outcry.storage.faults import SchemaOutdated
 from outcry.storage.history.space import HistoryExtent
 
 FSYNC_ROUNDS = 20
@@ -64,6 +65,8 @@ def check_history(config: Config, genesis: NetworkGenesis | None) -> Iterator[Fi
         return  # `check_disk` reports this
     try:
         stored, daily = _stored_history(config, genesis)
+    except SchemaOutdated:  # the predecessor will convert it
+        stored, daily = _index_bytes(config.index_path), 0
     except Fault as fault:
         yield replace(blamed("history", fault), state="warn")
         return

@@ -180,16 +180,14 @@ def _opened(path: Path, *, signs: bool) -> Iterator[_Opened]:
 
     Errors: BadParameter; those of configuration, genesis, keystore, chain and storage.
     """
+    from outcry.cli.operating.stored_node import load_node
     from outcry.node.agreement.restarting import last_rollup, open_stopped
-    from outcry.node.config import load_config
-    from outcry.node.genesis.document import load_genesis
     from outcry.node.keys import load_keys
     from outcry.node.opening import rotation_files
     from outcry.node.signing.opening import signer_of
     from outcry.node.validators.rotation import finish_rotation
 
-    config = load_config(path)
-    genesis = load_genesis(config.path(config.node.genesis))
+    config, genesis = load_node(path)
     key: Signer | None = None
     with ExitStack() as stack:
         if config.node.role == "validator":

@@ -1,7 +1,7 @@
 """The guard around every command: whatever it raises ends as a sentence with a next step."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any
 
@@ -17,11 +17,20 @@ _SHOW_TRACEBACKS = ("node", "signer", "devnet")  # their output is a log, or is 
 _NEGATIVE = re.compile(r"-[\d.]")
 
 
+class PassedOn(Exception):
+    """Ends a command before it has begun. `run` gets its words, and returns the exit code."""
+
+    def __init__(self, run: Callable[[Sequence[str]], int]) -> None:
+        self.run = run
+
+
 @contextmanager
 def guarded(context: Any) -> Iterator[None]:
     """Reword what the command of a root context raises. Errors: `PathUnusable`, `CommandFailed`."""
     try:
         yield
+    except PassedOn as passed:
+        raise typer.Exit(passed.run(context.meta["words"])) from None
     except _UsageError as error:
         if _NEGATIVE.match(getattr(error, "option_name", "")):
             message = "a number cannot be negative here; leave out the minus sign"

@@ -9,13 +9,13 @@ import msgspec
 
 from outcry.cli.operating.alarms.differences import Difference, differences, paid, stated
 from outcry.cli.operating.alarms.files import VoteRequest
+from outcry.cli.operating.stored_node import load_node
 from outcry.cli.output import instant, progress
 from outcry.cli.running import run
 from outcry.node.alarms.comparison import Comparison
 from outcry.node.alarms.records import Records
 from outcry.node.alarms.watchdog import EXTENDED_ITEMS_MAX
-from outcry.node.config import load_config
-from outcry.node.genesis.document import deployment_of, load_genesis
+from outcry.node.genesis.document import deployment_of
 from outcry.primitives.evm.guard import VoteKind
 from outcry.settlement import Chain, ChainFault, publication
 from outcry.settlement.access.guard_calls import GuardState
@@ -51,8 +51,7 @@ def with_review(
 
     Errors: `NoGuard`, and those of configuration, genesis and chain.
     """
-    config = load_config(path)
-    genesis = load_genesis(config.path(config.node.genesis))
+    config, genesis = load_node(path)
     if not genesis.exchange.has_guard:
         raise NoGuard
     records = Records(genesis, config.index_path, config.path(config.node.data))

@@ -45,9 +45,7 @@ def open_index(path: Path) -> "Iterator[Index]":
 
 def locate_index(path: Path) -> "tuple[Config, Path, bytes]":
     """A configuration, the path of its index, and the id of its network."""
-    from outcry.node import load_config
-    from outcry.node.genesis.document import load_genesis
+    from outcry.cli.operating.stored_node import load_node
 
-    settings = load_config(path)
-    genesis = load_genesis(settings.path(settings.node.genesis))
+    settings, genesis = load_node(path)
     return settings, settings.index_path, genesis.network_id()

@@ -46,7 +46,6 @@ FIGURES = [
     f"older than {retention.RECENT_DAYS} days",
     f"down to {retention.PEERS_SHARE:.0%} of the space",
     f"less than {space.SPARED_SHARE:.0%} of the reserve's size",
-    f"frees at most {retention.UNSPLIT_FREE_SHARE:.0%} of the file",
     f"Once {space.HELD_BACK_SHARE:.0%} of the reserve is used",
     f"less than {space.LOW_SHARE:.0%} of the reserve is free",
     f"less than {_SHARES[RESERVE_SPARE_SHARE]} of the reserve",

@@ -3,15 +3,12 @@
 from outcry.consensus.participation.rules import Rules
 from outcry.consensus.upgrades import DEVELOPMENT_CHAINS, NOTICE_MS, is_enough
 from outcry.primitives.protocol_versions import PREDECESSOR, PROTOCOL_VERSION
-from outcry.storage._splitting import COPY_PERCENT, SPARE_BYTES
 
 _NUMBERS = {3: "three"}
 assert is_enough(4, 5)
 assert not is_enough(79, 100)
 
 FIGURES = [
-    f"{COPY_PERCENT}% of the data in `index.db`",
-    f"and {SPARE_BYTES // 10**6} MB more",
     "If four fifths of the power know the next version",
     f"at least {NOTICE_MS // 3_600_000} hours later",
     f"(chain ids {' and '.join(map(str, sorted(DEVELOPMENT_CHAINS)))})",
