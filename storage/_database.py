@@ -62,6 +62,13 @@ def named_faults(path: Path, damaged: Damaged) -> Iterator[None]:
         raise StorageUnusable(path, str(error) or type(error).__name__) from error
 
 
+def keep_log(connection: apsw.Connection, path: Path) -> None:
+    """Let a connection close without writing back the log that a killed process has left."""
+    with suppress(OSError):
+        if Path(f"{path}-wal").stat().st_size:
+            connection.config(apsw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1)
+
+
 def used_bytes(connection: apsw.Connection) -> int:
     """Return the size that a file would have without its free pages."""
     select = """SELECT (page_count - freelist_count) * page_size
@@ -297,6 +304,11 @@ class ReaderPool:
             return self._idle.get(timeout=READER_WAIT_MS_MAX / 1_000)
         except queue.Empty:
             raise QueriesBusy(READER_WAIT_MS_MAX) from None
+
+    def keep_log(self) -> None:
+        """See `keep_log`. Call this before any query."""
+        for connection in self._idle.queue:
+            keep_log(connection, self._path)
 
     def close(self) -> None:
         """Close all; a query that is still running ends first. Later reads: StorageUnusable."""

@@ -27,7 +27,7 @@ from outcry.primitives import codec
 from outcry.primitives.codec import Bytes32, Record
 from outcry.primitives.runtime.durable import replace_file
 from outcry.storage import faults
-from outcry.storage._database import Writer
+from outcry.storage._database import Writer, keep_log
 from outcry.storage._versions import check_readable, version_of
 from outcry.storage.journal import (
     JOURNAL_BYTES_MAX,
@@ -183,6 +183,7 @@ def inspect_journal(
         raise faults.JournalMissing(path)
     with _held(path, bytes_max) as writer:
         with writer.reading() as connection:
+            keep_log(connection, path)
             if version_of(connection, path, LAYOUT, faults.JournalDamaged) is None:
                 raise faults.JournalMissing(path)
             check_readable(connection, path, LAYOUT, faults.JournalDamaged)

@@ -20,7 +20,6 @@ from functools import partial
 from pathlib import Path
 from typing import Any, Final, Self
 
-import apsw
 import structlog
 
 from outcry.primitives.runtime.locking import Lock
@@ -34,6 +33,7 @@ from outcry.storage._database import (
     Readers,
     Writer,
     WriterReads,
+    keep_log,
 )
 from outcry.storage._holds import PINNED_BYTES_MAX
 from outcry.storage._layout import LAYOUT
@@ -429,8 +429,8 @@ def _establish(writer: Writer, network: bytes, medium: Medium, progress: Progres
     with writer.reading() as connection:
         try:
             is_new = version_of(connection, writer.path, LAYOUT, IndexDamaged) is None
-        except SchemaOutdated:  # closing would write its log back
-            connection.config(apsw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1)
+        except SchemaOutdated:
+            keep_log(connection, writer.path)
             raise
     if is_new:
         _set_orphans_aside(writer.path, medium)

@@ -94,9 +94,17 @@ class IndexView(Closing, Queries):
         self.pins = KnownPins(block_readers, pinned_bytes_max)
 
     @classmethod
-    def open(cls, path: Path, network: bytes, *, pinned_bytes_max: int = PINNED_BYTES_MAX) -> Self:
+    def open(
+        cls,
+        path: Path,
+        network: bytes,
+        *,
+        pinned_bytes_max: int = PINNED_BYTES_MAX,
+        keeps_log: bool = False,
+    ) -> Self:
         """The index of `network` at `path`, even if another process has it open.
 
+        If it `keeps_log`, not even the write-ahead log of a killed node is written back.
         Errors: `IndexMissing`, `IndexMismatch`, `IndexDamaged`, `SchemaMismatch`,
             `SchemaOutdated`, `StorageUnusable`.
         """
@@ -106,6 +114,9 @@ class IndexView(Closing, Queries):
             readers, block_readers = (
                 undo.enter_context(closing(one)) for one in open_readers(path)
             )
+            if keeps_log:
+                readers.keep_log()
+                block_readers.keep_log()
             opened = cls(path, readers, block_readers, pinned_bytes_max)
             opened._check(path, network)
             undo.pop_all()
@@ -236,7 +247,7 @@ class IndexView(Closing, Queries):
         self._block_readers.close()
 
 
-def open_readers(path: Path) -> tuple[Readers, Readers]:
+def open_readers(path: Path) -> tuple[ReaderPool, ReaderPool]:
     """Connections for queries, and others for blocks. Errors: those of the file."""
     return (
         ReaderPool(path, IndexDamaged, QUERY_READERS, QUERY_MS_MAX),
