@@ -46,7 +46,7 @@ DAMAGED: Final = (
     ArithmeticError,
     AssertionError,
 )
-"""What restoring raises if records are well-formed, but do not fit each other."""
+"""The errors of restoring well-formed records that do not fit each other."""
 
 
 def take(exchange: Exchange) -> bytes:
