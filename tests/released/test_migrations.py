@@ -46,7 +46,7 @@ from tests.storage.crashes import every_crash
 OWNER, NETWORK = b"o" * 32, b"n" * 32
 LAYOUTS = {"index.db": index_module, "journal.db": journal_module}
 FILES = tuple(LAYOUTS)
-STRIDES = {"index.db": 1_499, "journal.db": 997}  # calls between two kills
+STRIDES = {"index.db": 97, "journal.db": 997}  # calls between two kills
 Rows = dict[str, list[tuple[object, ...]]]
 of_first_release = pytest.mark.parametrize("stored", [FIRST_RELEASE], indirect=True)
 of_last_release = pytest.mark.parametrize("stored", [RELEASES[-1]], indirect=True)

@@ -1,15 +1,18 @@
 """Validators get a newer program one after the other, and the network goes on as one."""
 
 from collections import defaultdict
+from functools import partial
 
 import msgspec
 import pytest
 
 from outcry.consensus import Broadcast, Kind
+from outcry.consensus.upgrades import first_unknown
 from outcry.devnet.lab.simulation.full.fleet import TRADERS
 from outcry.devnet.lab.simulation.node import ProcessEnded
+from outcry.node.execution import executor
 from outcry.node.execution.executor import Execution
-from outcry.node.upgrade.versions import KNOWN
+from outcry.node.upgrade.versions import KNOWN, check_known
 from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from tests.devnet.lab.simulation.test_full_node import Cluster
 
@@ -23,11 +26,40 @@ SIGNED = {int(Kind.VOTE), int(Kind.TIMEOUT), int(Kind.LINK), int(Kind.CHECKPOINT
 
 
 class Upgraded(Cluster):
-    """Notes with which message each validator signs in which epoch, and why processes end."""
+    """Validators whose programs each run one version, and hand over to an installed successor.
 
-    def __init__(self, count=5, epoch_ms=EPOCH_MS, **options):
+    It notes with which message each validator signs in which epoch, and why processes end.
+    """
+
+    def __init__(self, monkeypatch, count=5, epoch_ms=EPOCH_MS, **options):
         self.ended, self.spoke_in = {}, defaultdict(int)
+        self._running = defaultdict(lambda: KNOWN)
         super().__init__(count, epoch_ms=epoch_ms, **options)
+        self._installed = [KNOWN] * count
+        monkeypatch.setattr(executor, "check_known", self._check_known)
+        for node in self.nodes:
+            node._look_ahead = partial(self._look_ahead, node)
+
+    def _check_known(self, upgrades, _known, epoch):
+        """This and `_look_ahead` give each node its own rules: a real process has only one."""
+        for node in self.nodes:
+            if node._execution is not None and node._execution.upgrades is upgrades:
+                check_known(upgrades, self._running[node.index], epoch)
+
+    def _look_ahead(self, node, replica):
+        if (epoch := self._upgrade_epoch(node)) is not None:
+            replica.silent_from(epoch)
+
+    def _upgrade_epoch(self, node):
+        found = first_unknown(node._execution.upgrades.starts, self._running[node.index])
+        return None if found is None else found[1]
+
+    def _has_finished(self, node):
+        """Whether a program has stopped, or executed the last block of its version."""
+        if node.replica is None:
+            return node.index in self.ended
+        start = node.replica.epoch_start
+        return start and (start.epoch, start.height) == (self._upgrade_epoch(node), node.height)
 
     def run_for(self, ms):
         for _ in range(ms // 50):
@@ -36,6 +68,10 @@ class Upgraded(Cluster):
             except ProcessEnded as ended:
                 down = {node.index for node in self.nodes if node.replica is None}
                 self.ended |= dict.fromkeys(down - self.ended.keys(), str(ended))
+            for node in self.nodes:
+                if node.known != self._running[node.index] and self._has_finished(node):
+                    self._running[node.index] = node.known
+                    self._start(node)
 
     def carry_out(self, node, out):
         for effect in out.effects:
@@ -44,12 +80,16 @@ class Upgraded(Cluster):
                 self.spoke_in[node.index] = max(epoch, self.spoke_in[node.index])
         super().carry_out(node, out)
 
-    def upgrade(self, index, *known):
-        """Replace the program of a validator."""
-        node = self.nodes[index]
+    def upgrade(self, index, *rules):
+        """Install the releases with these later rules, and start the validator again."""
+        self._installed[index] = (*KNOWN, *rules)
+        self._start(self.nodes[index])
+
+    def _start(self, node):
+        index = node.index
         if node.replica is not None:
             node.stop()
-        node.known = (*KNOWN, *known)
+        node.known = self._installed[index][: len(self._running[index]) + 1]
         self.ended.pop(index, None)
         self.restart(node)
 
@@ -58,6 +98,11 @@ class Upgraded(Cluster):
 
     def upgrades(self, index=0):
         return self.nodes[index]._execution.upgrades
+
+
+@pytest.fixture
+def upgraded(monkeypatch):
+    return partial(Upgraded, monkeypatch)
 
 
 @pytest.fixture(autouse=True)
@@ -74,8 +119,10 @@ def versions(monkeypatch):
 
 
 @pytest.mark.parametrize("staking", [False, True])
-def test_validators_are_upgraded_one_by_one_and_none_executes_by_other_rules(versions, staking):
-    cluster = Upgraded(staking=staking)
+def test_validators_are_upgraded_one_by_one_and_none_executes_by_other_rules(
+    upgraded, versions, staking
+):
+    cluster = upgraded(staking=staking)
     cluster.run_for(400)
     for index in range(5):
         cluster.upgrade(index, TWO)
@@ -91,8 +138,8 @@ def test_validators_are_upgraded_one_by_one_and_none_executes_by_other_rules(ver
     assert set(used) == {PROTOCOL_VERSION, NEXT}
 
 
-def test_who_is_late_stops_before_the_version_and_goes_on_once_upgraded(versions):
-    cluster = Upgraded()
+def test_who_is_late_stops_before_the_version_and_goes_on_once_upgraded(upgraded, versions):
+    cluster = upgraded()
     for index in range(4):
         cluster.upgrade(index, TWO)
     cluster.run_until(lambda: cluster.upgrades().version == NEXT)
@@ -111,8 +158,8 @@ def test_who_is_late_stops_before_the_version_and_goes_on_once_upgraded(versions
     assert all(len(used) == 1 for used in versions.values())
 
 
-def test_an_old_program_that_starts_again_signs_nothing_and_stops_again():
-    cluster = Upgraded()
+def test_an_old_program_that_starts_again_signs_nothing_and_stops_again(upgraded):
+    cluster = upgraded()
     for index in range(4):
         cluster.upgrade(index, TWO)
     cluster.run_until(lambda: 4 in cluster.ended)
@@ -122,8 +169,8 @@ def test_an_old_program_that_starts_again_signs_nothing_and_stops_again():
     assert (cluster.spoke_in[4], cluster.nodes[4].height) == (spoke_in, height)
 
 
-def test_a_network_goes_through_several_versions_at_once(versions):
-    cluster = Upgraded()
+def test_a_network_goes_through_several_versions_one_by_one(upgraded, versions):
+    cluster = upgraded()
     for index in range(5):
         cluster.upgrade(index, TWO, THREE)
     cluster.run_until(lambda: cluster.upgrades().version == AFTER_NEXT)
@@ -132,8 +179,8 @@ def test_a_network_goes_through_several_versions_at_once(versions):
     assert all(len(used) == 1 for used in versions.values())
 
 
-def test_programs_that_mean_other_rules_by_a_number_do_not_go_there():
-    cluster = Upgraded()
+def test_programs_that_mean_other_rules_by_a_number_do_not_go_there(upgraded):
+    cluster = upgraded()
     for index in range(5):
         cluster.upgrade(index, TWO if index < 3 else THREE)
     epoch = cluster.epoch()
@@ -143,8 +190,10 @@ def test_programs_that_mean_other_rules_by_a_number_do_not_go_there():
 
 
 @pytest.mark.parametrize(("is_upgraded", "slashed"), [(False, False), (True, True)])
-def test_who_stopped_for_lack_of_an_upgrade_is_jailed_but_keeps_its_stake(is_upgraded, slashed):
-    cluster = Upgraded(staking=True, epoch_ms=LONG_EPOCH_MS)
+def test_who_stopped_for_lack_of_an_upgrade_is_jailed_but_keeps_its_stake(
+    upgraded, is_upgraded, slashed
+):
+    cluster = upgraded(staking=True, epoch_ms=LONG_EPOCH_MS)
     for index in range(5):
         cluster.upgrade(index, *[TWO] * (index < 4 or is_upgraded))
     cluster.run_until(lambda: cluster.upgrades().version == NEXT)
