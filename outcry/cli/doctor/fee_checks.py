@@ -1,9 +1,8 @@
 """Checks that small trades in a new network pay the fees that its founders chose.
 
-A fee is a whole number of units of the token that a trader receives. Version 1 of the protocol
-rounds it up: if a unit has much value, because a token has few decimals, 0.2% can become half of a
-small trade. From version 2 on, the fee is rounded down, and such trades are free. Network files
-with such lots are refused, but a genesis may be older, and a token may have few decimals.
+A fee is a whole number of units of the token that a trader receives, rounded down. So if a unit
+has much value, small trades are free. Network files with such lots are refused, but a genesis may
+be older, and a token may have few decimals.
 """
 
 from collections.abc import Iterator
@@ -18,7 +17,7 @@ DECIMALS_MAX = 9  # of a token in the exchange
 
 
 def check_fees(genesis: NetworkGenesis) -> Iterator[Finding]:
-    """A warning for each market where the fee of a small trade is rounded up to far too much.
+    """A warning for each market where the fee of a small trade is rounded down to nothing.
 
     A small trade is the smallest order for buyers, and a sale for one whole token for sellers.
     """
@@ -41,10 +40,10 @@ def _warned(
     genesis: NetworkGenesis, market: Market, token: int, units: int, rate: int, advice: str
 ) -> Finding:
     parameters = genesis.exchange.tokens[token]
-    meant, real = Decimal(100 * rate) / PPM, Decimal(100) / units
+    percent = Decimal(100 * rate) / PPM
     what = (
         f"in {market.symbol} a trader who receives {text(units, parameters)} {parameters.symbol} "
-        f"pays a fee of {text(1, parameters)}, which is {real:.3g}% and not {meant:.3g}%"
+        f"pays no fee, because {percent:.3g}% of that is below {text(1, parameters)}"
     )
     return warn("fees", what, advice)
 

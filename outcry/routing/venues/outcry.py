@@ -97,7 +97,7 @@ class OutcryVenue(Venue):
         return [pool] if pool else []
 
     async def pool(self, sell: ChainToken, buy: ChainToken) -> OutcryPool | None:
-        """The present offers, if there are any. Errors: `NoLiquidity` before protocol 7."""
+        """The present offers, if there are any."""
         return await self._pool(self._tokens.pooled(sell), self._tokens.pooled(buy))
 
     async def free(self, token: ChainToken) -> int:

@@ -31,14 +31,14 @@ def told():
 
 
 def test_a_fee_that_would_be_a_whole_unit_is_told_with_what_would_do(told):
-    fee = "in WIDE-FEW a trader who receives 1 FEW pays a fee of 0.01, which is 1% and not 0.2%"
+    fee = "in WIDE-FEW a trader who receives 1 FEW pays no fee, because 0.2% of that is below 0.01"
     assert told(2, 6) == [f"{fee}; set decimals of FEW to 3"]
     assert told(2, 2) == [f"{fee}; use another token: FEW has only 2 decimals on the chain"]
 
 
 def test_lots_that_are_too_small_for_a_fee_are_told_of(told):
     (found,) = told(6, 6, lot=10)
-    assert "who receives 0.0000001 WIDE pays a fee of 0.00000001, which is 10%" in found
+    assert "who receives 0.0000001 WIDE pays no fee" in found
     assert "set lot to 0.000005 WIDE at least" in found
 
 
