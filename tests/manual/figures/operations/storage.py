@@ -28,6 +28,7 @@ _LEASES = StorageRules()
 _KUBO = (ROOT / "scripts/setup-extras").read_text().partition("KUBO_VERSION=")[2].split()[0]
 
 FIGURES = [
+    "frees at most 5% of the file",  # in release 0.4.0, which never changes
     f"at {repair.SCRUB_BYTES_PER_S // 10**6} MB a second",
     f"a pause of {repair.SCRUB_PAUSE_S // 3_600} hours",
     f"asks again every {repair.RETRY_PAUSE_S} seconds",
