@@ -74,16 +74,18 @@ class UpgradesRecord(Record):
     voters: list[Voter]
 
 
-def _without_last_field(kept: Mapping[str, Section]) -> UpgradesRecord:
-    """Version 1 also said whether the node had counted announcements since the genesis."""
-    shape = tuple[Unsigned, Unsigned, list[Start], list[Voter], bool]
-    epoch, notice, starts, voters, _ = decode(kept[UPGRADES.name].data, shape)
-    return UpgradesRecord(epoch, notice, starts, voters)
+class _RecordVersion1(UpgradesRecord):
+    """It also said whether the node had counted announcements since the genesis."""
+
+    is_whole: bool
 
 
-UPGRADES: Final[Form[UpgradesRecord]] = Form(
-    "upgrades", 2, UpgradesRecord, older={1: _without_last_field}
-)
+def _from_version_1(kept: Mapping[str, Section]) -> UpgradesRecord:
+    old = decode(kept["upgrades"].data, _RecordVersion1)
+    return UpgradesRecord(old.epoch, old.notice, old.starts, old.voters)
+
+
+UPGRADES: Final = Form("upgrades", 2, UpgradesRecord, older={1: _from_version_1})
 
 
 @dataclass(frozen=True, slots=True)

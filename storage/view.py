@@ -94,20 +94,21 @@ class IndexView(Closing, Queries):
         self.pins = KnownPins(block_readers, pinned_bytes_max)
 
     @classmethod
-    def open(
-        cls,
-        path: Path,
-        network: bytes,
-        *,
-        pinned_bytes_max: int = PINNED_BYTES_MAX,
-        keeps_log: bool = False,
-    ) -> Self:
+    def open(cls, path: Path, network: bytes, *, pinned_bytes_max: int = PINNED_BYTES_MAX) -> Self:
         """The index of `network` at `path`, even if another process has it open.
 
-        If it `keeps_log`, not even the write-ahead log of a killed node is written back.
         Errors: `IndexMissing`, `IndexMismatch`, `IndexDamaged`, `SchemaMismatch`,
             `SchemaOutdated`, `StorageUnusable`.
         """
+        return cls._open(path, network, pinned_bytes_max, keeps_log=False)
+
+    @classmethod
+    def open_untouched(cls, path: Path, network: bytes) -> Self:
+        """Like `open`, but do not even write back the log that a killed node has left."""
+        return cls._open(path, network, PINNED_BYTES_MAX, keeps_log=True)
+
+    @classmethod
+    def _open(cls, path: Path, network: bytes, pinned_bytes_max: int, *, keeps_log: bool) -> Self:
         if not path.exists():
             raise IndexMissing(path)
         with ExitStack() as undo:

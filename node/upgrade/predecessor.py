@@ -41,7 +41,7 @@ def check_handed_over(config: Config, genesis: NetworkGenesis) -> None:
     if genesis.version == PROTOCOL_VERSION:
         return
     try:
-        with IndexView.open(config.index_path, genesis.network_id(), keeps_log=True) as view:
+        with IndexView.open_untouched(config.index_path, genesis.network_id()) as view:
             if view.newest() is not None and handed_over_version(view) < PROTOCOL_VERSION:
                 raise EarlierRules
     except IndexMissing:

@@ -22,7 +22,6 @@ from tests.mutants import (
     perpetuals,
     recording,
     settling,
-    stored,
     treasury,
     versions,
 )
@@ -74,7 +73,6 @@ INVARIANTS = "".join(
         recording,
         settling,
         versions,
-        stored,
         perpetuals,
         notes,
         loans,

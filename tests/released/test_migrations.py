@@ -211,8 +211,8 @@ def test_an_index_from_before_the_predecessor_is_refused_unchanged(
 ) -> None:
     old = stored.copy("index.db", node, tmp_path)
     before = contents(tmp_path)
-    looking = partial(IndexView.open, keeps_log=True)
-    for opening in (looking, Index.open, partial(Index.open_for_pruning, tables=())):
+    for_pruning = partial(Index.open_for_pruning, tables=())
+    for opening in (IndexView.open_untouched, Index.open, for_pruning):
         with pytest.raises(SchemaOutdated, match="start its node once"):
             opening(old, stored.id)
         assert contents(tmp_path) == before

@@ -97,7 +97,7 @@ def _stored_history(config: Config, genesis: NetworkGenesis | None) -> tuple[int
     """Return the bytes of blocks and history, and their daily growth, or 0 if it is not known."""
     if genesis is None or not config.index_path.exists():
         return 0, 0
-    with IndexView.open(config.index_path, genesis.network_id(), keeps_log=True) as view:
+    with IndexView.open_untouched(config.index_path, genesis.network_id()) as view:
         found, oldest, newest = view.statistics(), view.oldest(), view.newest()
     row_bytes = 0 if config.storage.history else found.history_bytes
     stored = chain_bytes(found) + row_bytes

@@ -36,7 +36,7 @@ def check_protocol(config: Config, genesis: NetworkGenesis | None) -> Iterator[F
 
 def _starts(config: Config, genesis: NetworkGenesis) -> list[Start]:
     try:
-        with IndexView.open(config.index_path, genesis.network_id(), keeps_log=True) as view:
+        with IndexView.open_untouched(config.index_path, genesis.network_id()) as view:
             return stored_starts(view)
     except SchemaOutdated:
         return []  # only the predecessor reads such a file
