@@ -366,9 +366,11 @@ def test_node_and_wallet_take_their_passphrase_from_a_file(
 ) -> None:
     file = tmp_path / "passphrase"
     file.write_text("secret\n")
-    (node.parent / "genesis.json").write_text("{}")
+    index = load_config(node).index_path
+    index.parent.mkdir(exist_ok=True)
+    index.write_text("stops the node once its keys are open")
     words = ("node", "run", "--config", str(node))
-    assert "error E431: " in outcry_process(*words, OUTCRY_PASSPHRASE_FILE=str(file)).err
+    assert "error E621: " in outcry_process(*words, OUTCRY_PASSPHRASE_FILE=str(file)).err
     file.write_text("another\n")
     done = outcry_process(*words, OUTCRY_PASSPHRASE_FILE=str(file))
     assert done.code == Exit.WRONG_USE
