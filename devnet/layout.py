@@ -4,6 +4,7 @@ devnet-state/
   cluster.json         what runs where: endpoints, pids, funded accounts
   genesis.json
   passphrase           of all keystores; this is a development network
+  demo                 an empty file; it lets the next demo delete this directory
   steering.json        what simulated prices obey, if anybody has steered them
   routing.toml         the settings of swaps over the outside pools; tokens.json lists their tokens
   evm/                 the chain's state
@@ -81,6 +82,7 @@ class Layout:
         self.cluster = self.root / "cluster.json"
         self.genesis = self.root / "genesis.json"
         self.passphrase = self.root / "passphrase"
+        self.demo_mark = self.root / "demo"
         self.steering = self.root / "steering.json"
         self.routing = self.root / "routing.toml"
         self.evm = self.root / "evm"

@@ -301,24 +301,17 @@ def demo(
 ) -> None:
     """Start a new network in which two traders deposit, trade, chat and withdraw.
 
-    The result is a report, which outcry devnet check verifies.
+    The result is a report, which outcry devnet check verifies. If the directory holds an earlier
+    demo, that is deleted.
     """
     from outcry.devnet.cluster import Cluster
     from outcry.devnet.demo import run_demo
-    from outcry.devnet.faults import ClusterRunning
 
     started = time.monotonic()
     check_target(json_file)
     check_folder(directory)
+    _clear_for_demo(directory)
     cluster = Cluster(directory, say)
-    if cluster.layout.exists():
-        if cluster.is_running():
-            raise ClusterRunning(
-                f"a demo is already running in {directory}; stop it with: outcry devnet down --dir "
-                f"{quote(str(directory))}"
-            )
-        shutil.rmtree(cluster.layout.root)
-        cluster = Cluster(directory, say)
     with stopped_unless(cluster, keep=keep):
         cluster.up(_plan(validators, 0, 4, evm))
         report = run(lambda: run_demo(cluster, say))
@@ -335,6 +328,30 @@ def demo(
     typer.echo("The network has stopped. To leave it running: make demo ARGS=--keep")
     typer.echo(f"To start it again, with bots: .venv/bin/outcry devnet up --live --dir {there}")
     typer.echo(f"Its trading page is then at {page}")
+
+
+def _clear_for_demo(directory: Path) -> None:
+    """Delete an earlier demo, but never another network. Errors: `ClusterRunning`."""
+    from outcry.devnet.cluster import Cluster
+    from outcry.devnet.faults import ClusterRunning
+
+    cluster = Cluster(directory, say)
+    layout = cluster.layout
+    if layout.exists():
+        if not layout.demo_mark.is_file() and layout.root != DEMO_DIRECTORY.resolve():
+            raise typer.BadParameter(
+                f"{directory} holds a network, which a demo would delete with its wallets; "
+                "choose another --dir, or delete that folder yourself"
+            )
+        if cluster.is_running():
+            raise ClusterRunning(
+                f"a demo is already running in {directory}; stop it with: outcry devnet down --dir "
+                f"{quote(str(directory))}"
+            )
+        shutil.rmtree(layout.root)
+    layout.root.mkdir(parents=True, exist_ok=True)
+    if not any(layout.root.iterdir()):  # otherwise the next demo would delete the user's files
+        layout.demo_mark.touch()
 
 
 @app.command(epilog="Example: outcry devnet check report.json")

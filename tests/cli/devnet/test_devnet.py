@@ -10,10 +10,12 @@ from types import SimpleNamespace
 import httpx
 import psutil
 import pytest
+import typer
 
-from outcry.cli.devnet import live
+from outcry.cli.devnet import commands, live
 from outcry.client import NotExecuted
 from outcry.client.synchronous import Viewer
+from outcry.devnet.layout import ClusterState, Layout
 from outcry.devnet.outcomes import TROUBLE_S_MAX
 from tests.waiting import wait_until
 
@@ -99,6 +101,44 @@ def test_a_refusal_ends_with_1_and_says_what_to_do(arguments, code, outcry):
     assert shown.code == 1
     assert f"error {code}" in shown.err
     assert "next:" in shown.err or "with:" in shown.err
+
+
+def store_network(directory):
+    state = ClusterState(
+        network="", chain_id=1, vault="", tokens={}, evm="", evm_kind="", nodes=[], traders=[]
+    )
+    directory.mkdir(parents=True, exist_ok=True)
+    Layout(directory).save(state)
+
+
+def test_a_demo_does_not_delete_another_network(outcry, tmp_path):
+    store_network(tmp_path / "mine")
+    shown = outcry("devnet", "demo", "--dir", "mine")
+    assert (shown.code, "mine holds a network" in shown.err) == (2, True)
+    assert Layout(tmp_path / "mine").exists()
+
+
+def test_a_demo_replaces_an_earlier_demo(tmp_path):
+    commands._clear_for_demo(tmp_path)
+    store_network(tmp_path)
+    commands._clear_for_demo(tmp_path)
+    assert not Layout(tmp_path).exists()
+
+
+def test_a_demo_replaces_any_network_in_its_default_directory(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    store_network(commands.DEMO_DIRECTORY)
+    commands._clear_for_demo(commands.DEMO_DIRECTORY)
+    assert not Layout(commands.DEMO_DIRECTORY).exists()
+
+
+def test_a_second_demo_does_not_delete_files_that_were_there_before_the_first(tmp_path):
+    (tmp_path / "notes.txt").touch()
+    commands._clear_for_demo(tmp_path)
+    store_network(tmp_path)
+    with pytest.raises(typer.BadParameter):
+        commands._clear_for_demo(tmp_path)
+    assert (tmp_path / "notes.txt").exists()
 
 
 @pytest.mark.cluster
