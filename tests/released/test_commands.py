@@ -6,10 +6,12 @@ import shutil
 import socket
 import sys
 
+import msgspec
 import pytest
 
 from outcry.cli.doctor.upgrade_checks import check_protocol
 from outcry.consensus.announcement import Start
+from outcry.devnet.report import ChatReport, DemoReport, LatencyReport
 from outcry.node.audit.replay import replay
 from outcry.node.config import load_config
 from outcry.node.faults import EarlierRules, PredecessorMissing
@@ -151,6 +153,23 @@ def test_the_predecessor_runs_a_command_and_leaves_an_index_that_opens_whole(
 def test_a_replay_from_the_genesis_names_the_release_that_can_do_it(node, tmp_path):
     with pytest.raises(EarlierRules, match=f"use release {PREDECESSOR}"):
         replay(tmp_path / "blocks.car", node.genesis)
+
+
+@pytest.mark.usefixtures("missing")
+def test_the_check_of_an_earlier_demo_is_refused_before_its_network_starts(
+    stored,
+    outcry,  # noqa: F811
+    tmp_path,
+):
+    network = tmp_path / "network"  # with the genesis, from the fixture `node`
+    shutil.copy(stored.folder / "network" / "cluster.json", network)
+    latency, chat = LatencyReport(0, 0, 0), ChatReport("", [], [], equal_on_all_nodes=True)
+    report = DemoReport("", str(network), "", 0, [], [], latency, [], [], [], chat, "")
+    (tmp_path / "report.json").write_bytes(msgspec.json.encode(report))
+    before = contents(network)
+    done = outcry("devnet", "check", "report.json")
+    assert (done.code, "error E515" in done.err) == (1, True), done.err
+    assert contents(network) == before
 
 
 # ---- outcry doctor -----------------------------------------------------------------------------

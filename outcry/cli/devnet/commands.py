@@ -369,14 +369,16 @@ def check(
     from outcry.devnet.report import load_report
     from outcry.node.audit.faults import CheckFailed
     from outcry.node.genesis.document import load_genesis
+    from outcry.node.upgrade.versions import check_first_block
 
     report = load_report(report_file)
     cluster = Cluster(Path(report.directory), say)
     running = cluster.is_running()
+    genesis = load_genesis(cluster.layout.genesis)
+    check_first_block(genesis)  # a start would upgrade the network, and its release could not check
     with stopped_unless(cluster, keep=running):
         if not running:
             cluster.up(Plan())
-        genesis = load_genesis(cluster.layout.genesis)
         findings = run(lambda: check_report(report, cluster.state, genesis))
     write_json(json_file, findings)
     print_table(
