@@ -29,6 +29,7 @@ def prepare_upgrade(
     if not any(needs_predecessor(config, genesis) for config in configs):
         return False
     progress(f"release {PREDECESSOR} runs this network until it has upgraded")
+    progress("that takes a few epochs; meanwhile outcry status shows the progress")
     install_predecessor()
     return True
 
