@@ -40,7 +40,7 @@ class TraderNamespace(Namespace):
         from outcry.exchange.types.faults import MalformedEnvelope
 
         if type(action) not in FEATURE_OF:
-            raise TypeError(f"no version in exchange/protocol lists {type(action).__name__}")
+            raise TypeError(f"no feature has {type(action).__name__} among its `actions`")
         try:
             check_actions([action])
         except MalformedEnvelope:

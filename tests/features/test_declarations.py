@@ -1,6 +1,7 @@
 """What follows from a feature's declarations."""
 
 import runpy
+from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import fields
 from pathlib import Path
@@ -111,5 +112,9 @@ def test_each_action_declares_a_weight_of_its_own():
 
 def test_no_two_events_share_a_tag():
     kinds = [*Event.__subclasses__(), *AccountEvent.kinds().values()]
-    tags = [kind.__struct_config__.tag for kind in kinds if kind.__module__.startswith("outcry.")]
-    assert len(set(tags)) == len(tags)
+    names = defaultdict(list)
+    for kind in kinds:
+        if kind.__module__.startswith("outcry."):
+            names[kind.__struct_config__.tag].append(kind.__name__)
+    shared = {tag: found for tag, found in names.items() if len(found) > 1}
+    assert shared == {}, f"the tags above {max(filter(None, names))} are free"

@@ -16,8 +16,8 @@ from outcry.node.api.channels import registry
 from outcry.node.service import service_types
 
 
-def test_an_action_of_no_version_is_not_blamed_on_the_input():
-    with pytest.raises(TypeError, match="no version"):
+def test_an_action_of_no_feature_is_not_blamed_on_the_input():
+    with pytest.raises(TypeError, match="no feature has Action"):
         TraderNamespace._check(Action(), "this is no motto")
 
 

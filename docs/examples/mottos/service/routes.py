@@ -17,7 +17,7 @@ from outcry.node.api.texts import unhexed
 
 
 async def read_motto(call: Call[AccountQuery, Nothing]) -> MottoView:
-    mottos = call.node.exchange.context.get(Mottos)  # None before its version of the protocol
+    mottos = call.node.exchange.context.get(Mottos)  # None in a network without staking
     texts = {} if mottos is None else mottos.texts
     return MottoView(texts.get(unhexed(call.parameters.address), ""))
 
