@@ -104,7 +104,7 @@ def test_the_core_imports_no_further_feature() -> None:
     """Protocol versions and the SDK's exports have to list features. Devnets, swaps and the
     connector are no part of the core: they are programs that use features."""
     allowed = "features/", "devnet/", "routing/", "connector/"
-    allowed += "exchange/protocol/", "client/__init__.py"
+    allowed += "exchange/protocol.py", "client/__init__.py"
     found = []
     for path in PRODUCT:
         if not str(path).startswith(allowed):
