@@ -23,6 +23,7 @@ RemoteFault
     ShareWaits        E498  too many envelopes of the same owner wait
     Denied            E841  the operator has denied this file, listing or account
   SnapshotInvalid     E437  a snapshot of the network's state cannot be used
+    SnapshotOutdated  E518  it is of an earlier version of the protocol
   NoRoomForFollower   E955  this node serves as many followers as it may
 LocalFault
   SecretUnreadable    E421  the file with the passphrase cannot be used (`node.passphrase`)
@@ -263,6 +264,12 @@ class VaultStopped(RequestFault, code="E420"):
 
 class SnapshotInvalid(RemoteFault, code="E437"):
     """A snapshot is damaged, belongs to another network, or is from a newer release."""
+
+    advice = "no action is needed"
+
+
+class SnapshotOutdated(SnapshotInvalid, code="E518"):
+    """A snapshot is of an earlier protocol version, which only the predecessor runs."""
 
     advice = "no action is needed"
 

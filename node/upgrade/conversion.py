@@ -10,6 +10,7 @@ from typing import Final
 from msgspec.structs import replace
 
 from outcry.exchange.core_state import TIME
+from outcry.node.faults import SnapshotOutdated
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.primitives.sections import Form, Section, Unreadable
@@ -27,13 +28,14 @@ HANDOVER: Final = Form("handover", 1, Handover)
 def converted(kept: Mapping[str, Section]) -> Mapping[str, Section]:
     """Return the sections of a state from which this release can go on.
 
-    Errors: `Unreadable` if its next block may be of another version.
+    Errors: `SnapshotOutdated` if its next block may be of an earlier version; `Unreadable`.
     """
     time = TIME.unpack(kept)
     if time is None or time.version == PROTOCOL_VERSION:
         return kept
     if HANDOVER.unpack(kept) != Handover(PROTOCOL_VERSION):
-        raise Unreadable(
+        refusal = SnapshotOutdated if time.version < PROTOCOL_VERSION else Unreadable
+        raise refusal(
             f"it is of version {time.version} of the protocol, and this release has only the "
             f"rules of version {PROTOCOL_VERSION}"
         )

@@ -2,24 +2,28 @@
 
 import errno
 from copy import copy
+from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
 import trio
+from msgspec import structs
 
 import outcry.node.sync.snapshots.history
 import outcry.node.sync.snapshots.joining
 from outcry.consensus import Committee
+from outcry.exchange.core_state import TIME
 from outcry.exchange.types.actions import AllOrNone, CloseAccount, Lifetime
 from outcry.features.rooms.types import CloseRoom, SetRoom
 from outcry.features.staking.service.directory import Validators
-from outcry.node.faults import StorageMismatch
+from outcry.node.faults import EarlierRules, StorageMismatch
 from outcry.node.sync.snapshots.history import history_up_to
 from outcry.node.sync.snapshots.service import Offer, Snapshots
 from outcry.node.sync.snapshots.signing import Signatures, SnapshotSignature
 from outcry.node.sync.snapshots.starting import newest_state
 from outcry.node.sync.wire import PROTOCOL_BATCHES, PROTOCOL_SETS, PROTOCOL_SNAPSHOTS, BatchesAnswer
-from outcry.primitives import codec
+from outcry.primitives import codec, sections
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.storage import DiskFull, Snapshot, SnapshotFolder
 from tests.node.api.api_world import Trader, open_world, sell
 from tests.node.snapshot_world import Wires, committee, follow, joining, live, serve, write
@@ -337,6 +341,24 @@ async def test_where_nobody_has_the_beginning_any_more_a_node_asks_until_there_i
 
         nursery.start_soon(come_later)
         assert (await joiner.run(unseen)).exchange.height == index.newest().height
+
+
+def write_earlier(world, directory):
+    """Write the world's snapshot as one of the version before."""
+    kept = sections.read(world.taken.data)
+    kept[TIME.name] = TIME.pack(structs.replace(TIME.unpack(kept), version=PROTOCOL_VERSION - 1))
+    write(world, replace(world.taken, data=sections.write(kept.values())), directory)
+
+
+async def test_the_predecessor_joins_a_pruned_network_that_has_not_upgraded_yet(world):
+    wires, height = Wires(), world.taken.block.height - 1
+    write_earlier(world, world.directory / "earlier")
+    serve(world, wires, "a", world.directory / "earlier", world.signers)
+    for _ in world.node.index.prune(height, restartable_at=height):
+        pass
+    joiner, _, world.index = joining(world, wires, world.directory)
+    with trio.fail_after(10), pytest.raises(EarlierRules):
+        await joiner.run(unseen)
 
 
 async def test_stored_blocks_without_their_beginning_need_a_snapshot(world):

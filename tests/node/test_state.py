@@ -11,7 +11,7 @@ from outcry.devnet.lab.participation.run import BLOCKS_MIN
 from outcry.exchange.core_state import TIME
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State, read_state, write_state
-from outcry.node.faults import SnapshotInvalid
+from outcry.node.faults import SnapshotInvalid, SnapshotOutdated
 from outcry.node.keys import create_keys
 from outcry.node.upgrade.conversion import HANDOVER, Handover
 from outcry.node.validators.participation import Participation
@@ -84,7 +84,7 @@ def test_a_state_of_the_version_before_opens_only_if_it_was_handed_over_for_this
         return sections.write([*kept.values(), *(HANDOVER.pack(Handover(v)) for v in versions)])
 
     for earlier in (marked(), marked(PROTOCOL_VERSION - 1)):
-        with pytest.raises(SnapshotInvalid, match=f"of version {PROTOCOL_VERSION - 1} of the"):
+        with pytest.raises(SnapshotOutdated, match=f"of version {PROTOCOL_VERSION - 1} of the"):
             read_state(earlier, genesis)
     assert write_state(read_state(marked(PROTOCOL_VERSION), genesis)) == data
 

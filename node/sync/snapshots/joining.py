@@ -23,7 +23,7 @@ from outcry.node.agreement.interface import PeerNetwork
 from outcry.node.execution.batch import NotABatch, decode_batch
 from outcry.node.execution.recording import set_mark
 from outcry.node.execution.state import State
-from outcry.node.faults import HistoryPruned, SnapshotInvalid
+from outcry.node.faults import EarlierRules, HistoryPruned, SnapshotInvalid, SnapshotOutdated
 from outcry.node.genesis.document import agreement
 from outcry.node.sync.snapshots.contents import Head, install, load, read_head
 from outcry.node.sync.snapshots.history import History
@@ -129,6 +129,7 @@ class Joining:
         self._index = index
         self._proven: dict[str, bytes] = {}  # certificates, as the index keeps them
         self._chunks = 0  # that have come
+        self._has_met_outdated = False
         self._sets: list[ValidatorSet] = []  # those of them: who is interrupted goes on from there
 
     async def run(self, progress: Progress) -> State | None:
@@ -136,12 +137,15 @@ class Joining:
 
         None when there is none, or none that can be had: then the blocks have to be fetched. As
         long as no peer has the first of them any more, there is nothing to do but to ask again.
-        Errors: the local faults of storage.
+        Errors: `EarlierRules` if only snapshots of earlier versions can be had; the local faults of
+            storage.
         """
         while True:
             state = await self.attempt(progress)
             if state is not None:
                 return state
+            if self._has_met_outdated:
+                raise EarlierRules
             having, pruned = await ask_for_blocks(self._network, 0)
             if having or not pruned:
                 if not self._peers():
@@ -174,6 +178,7 @@ class Joining:
                 raise disk_fault(self._folder.directory, error) from error
             except RemoteFault as fault:
                 log.warning("snapshot_refused", epoch=offer.epoch, reason=fault.sentence)
+                self._has_met_outdated |= isinstance(fault, SnapshotOutdated)
                 if isinstance(fault, BlocksUnavailable) and self._chunks > chunks:
                     # Its peers are away for a while, and may bring the rest.
                     until_s = trio.current_time() + RETURN_MS_MAX / 1_000
