@@ -370,6 +370,16 @@ async def test_stored_blocks_without_their_beginning_need_a_snapshot(world):
         newest_state(folder, index, world.node.genesis)
 
 
+async def test_the_predecessor_goes_on_from_an_earlier_snapshot_if_no_other_is_left(world):
+    wires = Wires()
+    serve(world, wires, "a", world.directory / "old", world.signers)
+    _, folder, index = await join(world, wires)
+    write_earlier(world, world.directory)
+    with pytest.raises(EarlierRules):
+        newest_state(SnapshotFolder(folder.directory), index, world.node.genesis)
+    assert len(list(SnapshotFolder(folder.directory))) == 1
+
+
 async def test_a_disk_that_is_full_is_named(world, monkeypatch):
     wires = Wires()
     serve(world, wires, "a", world.directory / "old", world.signers)

@@ -9,7 +9,7 @@ import structlog
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.execution.marks import position_mark, stored_position
 from outcry.node.execution.state import State
-from outcry.node.faults import SnapshotInvalid, StorageMismatch
+from outcry.node.faults import EarlierRules, SnapshotInvalid, SnapshotOutdated, StorageMismatch
 from outcry.node.sync.snapshots.contents import load, read_head, read_history
 from outcry.node.sync.snapshots.local import files_of, load_local, local_folder
 from outcry.primitives.runtime.durable import sync_directory
@@ -25,11 +25,11 @@ def newest_state(folder: SnapshotFolder, index: Index, genesis: NetworkGenesis) 
     If the shielded pool's log is in files, local snapshots come before newer signed ones, from
     which the whole log would have to be read. Files that the state does not use are removed.
     Local snapshots that turn out to be unusable are removed, so that they displace no new ones.
-    Errors: `StorageMismatch` when no snapshot is usable, and the index does not reach back to the
-        first block either; `EarlierRules` if it does, but the network began with earlier rules.
+    Errors: `EarlierRules` if only the predecessor can go on, from a signed snapshot or the genesis;
+        `StorageMismatch` if no snapshot is usable, and the index lacks the first block.
     """
     local, files = local_folder(folder), page_files(folder.directory)
-    snapshots = [*local, *folder]
+    snapshots, has_outdated = [*local, *folder], False
     if not files:
         snapshots.sort(key=lambda item: -item.manifest.height)
     for snapshot in snapshots:
@@ -44,9 +44,12 @@ def newest_state(folder: SnapshotFolder, index: Index, genesis: NetworkGenesis) 
                 return state
         except SnapshotInvalid as fault:
             log.warning("snapshot_refused", file=str(snapshot.path), reason=fault.sentence)
+            has_outdated |= isinstance(fault, SnapshotOutdated) and not is_local
         if is_local:
             local.drop(snapshot)
     remove_files(files)
+    if has_outdated:
+        raise EarlierRules
     oldest = index.oldest()
     if oldest is not None and oldest.height > 1:
         raise StorageMismatch(
