@@ -24,7 +24,7 @@ from outcry.storage._reading import (
     integer,
     rows_at_most,
 )
-from outcry.storage._versions import check_readable
+from outcry.storage._versions import check_readable, version_of
 from outcry.storage.blockstore import BlockstoreStatistics, StoredBlocks
 from outcry.storage.faults import IndexDamaged, IndexMismatch, IndexMissing, SegmentDamaged
 from outcry.storage.history.database import HISTORY_SUFFIX
@@ -125,6 +125,8 @@ class IndexView(Closing, Queries):
 
     def _check(self, path: Path, network: bytes) -> None:
         with self._readers.reading() as connection:
+            if version_of(connection, path, LAYOUT, IndexDamaged) is None:
+                raise IndexMissing(path)  # its creation was interrupted
             check_readable(connection, path, LAYOUT, IndexDamaged)
             found = connection.execute("SELECT id FROM network").get
         if found != network:

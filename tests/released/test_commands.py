@@ -5,6 +5,7 @@ import re
 import shutil
 import socket
 import sys
+from pathlib import Path
 
 import msgspec
 import pytest
@@ -121,6 +122,16 @@ def test_a_command_does_not_do_the_work_of_a_missing_predecessor(node, run, word
     done = run(words)
     assert (done.code, done.out, contents(node.folder)) == (1, "", before)
     assert "E516" in done.err
+
+
+@of_last_release
+def test_a_node_that_was_killed_while_it_created_its_index_is_a_new_one(node):
+    for path in node.config.index_path.parent.glob("index.db*"):
+        (shutil.rmtree if path.is_dir() else Path.unlink)(path)
+    node.config.index_path.touch()
+    assert not predecessor.needs_predecessor(node.config, node.genesis)
+    with node.index() as index:
+        assert index.newest() is None
 
 
 @of_last_release
