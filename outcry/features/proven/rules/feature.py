@@ -65,20 +65,6 @@ NEXT_STATES: Final = {
 }
 """The states that validators can report. A proved block is final or void with those before it."""
 
-_NEWS: Final = frozenset(
-    {
-        "outcry/declined-leases/1",
-        "outcry/proven/block/1",
-        "outcry/proven/condition/1",
-        "outcry/proven/inbox/1",
-        "outcry/proving-keys/1",
-        "outcry/review-key/1",
-        "outcry/showing/1",
-        "outcry/token-trial/1",
-    }
-)
-"""The reports that make a block look at the waiting ones. This list is a part of the rules."""
-
 
 class ProvenRecord(Record):
     """The stored `Proven`. `height` is that of the last block in which it was not paused."""
@@ -120,7 +106,6 @@ class Proven(StakedFeature):
         self.conditions = PendingReports[ProvenCondition]()
         self.rewards = ProverRewards(context)
         self.succession = Succession(context)
-        self._has_news = False
         self._height = 0
         self._checked: list[bytes] = []  # the envelope of each signature in this block
         context.cancel_elsewhere.append(self._cancel_all)
@@ -138,17 +123,13 @@ class Proven(StakedFeature):
         self.entries = self.entries.among(epoch.holders)
         self.blocks = self.blocks.among(epoch.holders)
         self.conditions = self.conditions.among(epoch.holders)
-        self._has_news = True
         self.rewards.pay()
 
     def on_report(self, validator: int, report: ValidatorReport) -> None:
         """Note a validator's report, unless it is out of date or too far ahead."""
-        if report.__struct_config__.tag not in _NEWS:
-            return
         ledger, holders = self.ledger, self.context.the(Inbox).holders
         if ledger is None or validator >= len(holders) or not (operator := holders[validator]):
             return
-        self._has_news = True
         match report:
             case ProvenInboxReport(location=ledger.terms.location):
                 for index, entry in enumerate(report.entries, report.first):
@@ -161,13 +142,8 @@ class Proven(StakedFeature):
             case ProvenConditionReport(location=ledger.terms.location):
                 self.conditions.add(CONDITION, operator, report.condition)
 
-    def note_news(self) -> None:
-        """Have this block look at the waiting reports, because the backlog may have room."""
-        self._has_news = True
-
     def begin_block(self) -> None:
         """Move the ledger's time on, and carry out what a quorum has reported."""
-        has_news, self._has_news = self._has_news, False
         before, self._height = self._height, self.context.height
         self._checked.clear()
         if (ledger := self.ledger) is None:
@@ -175,11 +151,10 @@ class Proven(StakedFeature):
         if self._height > before + 1:  # nobody could cancel meanwhile
             ledger.clear_books("pause")
         ledger.advance(self.context.time_ms)
-        if has_news:
-            powers = self.context.the(Inbox).powers_by_operator()
-            self._follow_condition(ledger, powers)
-            self._follow_blocks(ledger, powers)
-            self._follow_inbox(ledger, powers)
+        powers = self.context.the(Inbox).powers_by_operator()
+        self._follow_condition(ledger, powers)
+        self._follow_blocks(ledger, powers)
+        self._follow_inbox(ledger, powers)
 
     def due_ms(self) -> int:
         return NEVER if self.ledger is None else self.ledger.due_ms()

@@ -98,7 +98,6 @@ class ProvenHead(StakedFeature):
     def _count_heads(self, powers: Mapping[bytes, int]) -> None:
         if (ledger := self._proven.ledger) is not None:
             ledger.backlog.mark_proved(_reached_by_quorum(self._heads, powers))
-            self._proven.note_news()
 
     def record(self) -> ProvenHeadRecord | None:
         if (ledger := self._proven.ledger) is None:

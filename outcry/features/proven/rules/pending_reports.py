@@ -29,7 +29,9 @@ class PendingReports(Generic[T]):
 
     def take(self, subject: int, powers: Mapping[bytes, int]) -> T | None:
         """What a quorum reports, if anything. Then all reports on the subject are forgotten."""
-        value = QuorumTally(self._votes.get(subject, {}).items(), powers).winner()
+        if subject not in self._votes:
+            return None
+        value = QuorumTally(self._votes[subject].items(), powers).winner()
         if value is not None:
             self.forget(subject)
         return value

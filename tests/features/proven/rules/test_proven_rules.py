@@ -179,6 +179,13 @@ def test_a_full_backlog_holds_up_orders_and_the_inbox_until_it_is_proved(world):
     assert not codes(world.place(BOB, Side.BUY))
 
 
+def test_the_inbox_goes_on_when_new_terms_have_made_room_in_the_backlog(world):
+    world.send(ALICE, *(world.payment(ALICE, 0) for _ in range(TERMS.backlog_slots + 1)))
+    assert not events_of(world.enter(world.entry(BOB, Target.OWN, 0, 1)), ProvenMoved)
+    assert not codes(world.vote(replace(TERMS, backlog_slots=2 * TERMS.backlog_slots)))
+    assert events_of(world.run(), ProvenMoved)
+
+
 def test_a_late_block_holds_up_neither_cancellations_nor_other_markets(world):
     world.trade()
     world.place(ALICE, Side.SELL)
