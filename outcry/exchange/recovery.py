@@ -150,11 +150,29 @@ def _suspects(exchange: Exchange, block: BlockInput, executes: Executes) -> Iter
         yield RELEASES
     if kind in feature.ordinary_actions():
         yield action_pause(kind)
+    yield from _afterwork(exchange, block)
     yield from own_market
     if kind in (*feature.exits, *feature.paused_by_owner):
         yield action_pause(kind, owner)
     elif kind in feature.coupled:
         yield feature_pause(feature)
+
+
+def _afterwork(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
+    """The harmless pauses that stop only work which follows a block's transactions.
+
+    No sender can make an action depend on such work. If it fails after any trade, one of these
+    pauses is enough; otherwise each market would be paused in turn.
+    """
+    features = list(exchange.context.features)
+    admitted = (item for item in _transactions(block) if isinstance(item, Admitted))
+    used = {FEATURE_OF[type(action)] for item in admitted for action in item.actions}
+    needed = {Pause("feature", name) for kind in features for name in kind.needs}
+    excluded = _locking_pauses(features) | needed | set(map(feature_pause, used))
+    for kind in filter(_is_separate, reversed(features)):
+        hooks = {hook for hook in SCHEDULED if has_hook(kind, hook)}
+        if hooks <= {"end_block", "after_block"} and feature_pause(kind) not in excluded:
+            yield feature_pause(kind)
 
 
 def _needed(

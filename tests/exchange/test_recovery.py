@@ -190,8 +190,9 @@ def test_scheduled_work_that_raises_pauses_its_feature(monkeypatch):
     assert codes(network.run(network.bob.envelope(PlaceUntil(buy(5, 1), 10**6)))) == ["E277"]
 
 
-def test_work_that_fails_after_the_trades_of_an_auction_is_paused_and_not_its_market(monkeypatch):
-    network = Network(RULES["auctions"])
+@pytest.mark.parametrize("rules", RULES.values(), ids=RULES)
+def test_work_that_fails_after_trades_is_paused_and_not_their_markets(monkeypatch, rules):
+    network = Network(rules)
     plant(monkeypatch, Fees, "end_block", lambda fees: fees.context.engine.fills())
     assert (network.trade(), network.trade(SECOND)) == (1, 1)
     assert network.paused == ["feature fees"]
