@@ -47,7 +47,7 @@ from outcry.node.sync.snapshots.resync import Resync
 from outcry.node.telemetry.logs import configure_logs
 from outcry.node.telemetry.memory import give_memory_back
 from outcry.node.upgrade.handover import hand_over, run_to_upgrade_epoch
-from outcry.node.upgrade.predecessor import check_handed_over, run_predecessor
+from outcry.node.upgrade.predecessor import check_handed_over, forget_handover, run_predecessor
 from outcry.node.upgrade.successor import Successor
 from outcry.node.validators.rotation import Rotation, finish_rotation, rotate
 from outcry.primitives.keystore import WrongPassphrase
@@ -143,6 +143,7 @@ class _Process:
 
         Errors: those of `run_node`, in groups.
         """
+        successor = None
         async with trio.open_nursery() as nursery:
             nursery.start_soon(_stop_on_signal, nursery.cancel_scope)
             nursery.start_soon(give_memory_back)
@@ -150,8 +151,10 @@ class _Process:
                 await self._watchdog.run_beside(self._run_nodes)
             await trio.lowlevel.checkpoint()  # a signal that has come meanwhile ends the process
             nursery.cancel_scope.cancel()
-            return self._successor
-        return None
+            successor = self._successor
+        if successor is not None:
+            signal.signal(signal.SIGTERM, signal.SIG_DFL)  # or a request to stop would be lost
+        return successor
 
     async def _run_nodes(self) -> None:
         host, port = split_listen(self._config.api.listen)
@@ -226,6 +229,7 @@ class _Process:
             else:
                 await inner.start(self._run_for_successor, node)
             recovered.set()
+            forget_handover()
             self._watchdog.may_begin.set()
             inner.start_soon(self._wait_for_snapshot, node, inner.cancel_scope)
             starting.cancel()

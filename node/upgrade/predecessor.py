@@ -91,6 +91,11 @@ def call_predecessor(arguments: Sequence[str]) -> int:
     return subprocess.call([install_predecessor(), *arguments], env=os.environ | _ISOLATION)
 
 
+def forget_handover() -> None:
+    """Note that this release runs the node. If it loses its state later, that is a new case."""
+    os.environ.pop(_RETURNED_VARIABLE, None)
+
+
 def run_predecessor(arguments: Sequence[str]) -> NoReturn:
     """Replace this process with the predecessor's node, until that has handed over.
 
@@ -100,7 +105,8 @@ def run_predecessor(arguments: Sequence[str]) -> NoReturn:
     if os.environ.get(_RETURNED_VARIABLE):
         raise HandoverUnusable
     python = install_predecessor()
-    restored = {name: os.environ.get(name, "") for name in (*_ISOLATION, SUCCESSOR_VARIABLE)}
+    changed = *_ISOLATION, SUCCESSOR_VARIABLE, FOLDER_VARIABLE
+    restored = {name: os.environ.get(name, "") for name in changed}
     successor = Successor(
         KNOWN[-1].hex(), [sys.executable, *arguments], restored | {_RETURNED_VARIABLE: "1"}
     )

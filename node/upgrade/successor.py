@@ -8,7 +8,6 @@ The variable and its fields are an interface between releases, so they never cha
 
 import json
 import os
-import signal
 import sys
 from dataclasses import asdict, dataclass
 from typing import Final, NoReturn, Self
@@ -46,7 +45,6 @@ class Successor:
 
 def replace_process(command: list[str], environment: dict[str, str]) -> NoReturn:
     """Run a command under this process's id, so that a supervisor sees one node throughout."""
-    signal.signal(signal.SIGTERM, signal.SIG_DFL)  # a node that has stopped ignores it
     sys.stdout.flush()
     sys.stderr.flush()
     os.execve(command[0], command, os.environ | environment)

@@ -32,7 +32,9 @@ ROOT = Path(__file__).resolve().parents[2]
 START_TIMEOUT_S = 900  # it includes the epochs of an upgrade, and with --proven a deployment
 LEGACY_SEATS = 32
 MARKET = "XOM-USD"
-PRICES = dict.fromkeys(("1b100bd", "311628b"), Decimal("1.047"))  # within the spread of a stored pool
+PRICES = dict.fromkeys(
+    ("1b100bd", "311628b"), Decimal("1.047")
+)  # within the spread of a stored pool
 # These networks need several epochs to reach the newest version, one for each.
 OLDER = [release for release in RELEASES if release != RELEASES[-1]]
 
