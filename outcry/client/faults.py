@@ -169,7 +169,7 @@ class PaymentInDoubt(OutcomeUnknown, code="E584"):
 class NetworkOutdated(ClientFault, code="E159"):
     """The network runs an earlier version of the protocol, for which this release signs nothing."""
 
-    advice = "the network's validators have to upgrade; until then, trade with release 0.4.0"
+    advice = "trade with release 0.4.0 until the network's validators have upgraded"
 
     def __init__(self, version: int) -> None:
         super().__init__(

@@ -18,7 +18,7 @@ from outcry.cli.verify_order import (
     _read_node,
 )
 from outcry.client import RefusedByNode
-from outcry.devnet.lab.simulation.full.fleet import FullFleet
+from outcry.devnet.lab.simulation.full.fleet import TRADERS, FullFleet
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt, sign_receipt
 from outcry.node.audit.faults import CheckFailed
@@ -58,7 +58,11 @@ class Node:
 def cluster() -> Cluster:
     made = Cluster(signatures="ed25519")
     made.fund()
-    made.run_until(lambda: min(made.heights()) > NEWEST)
+    for number in range(TRADERS, TRADERS + NEWEST):  # an idle network would rest
+        made.trade(number, number + 1)
+        made.run_until(lambda number=number: made.executed() > number)
+        if min(made.heights()) > NEWEST:
+            break
     return made
 
 

@@ -7,6 +7,7 @@ import time
 from contextlib import ExitStack
 from dataclasses import replace
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import psutil
 import pytest
@@ -15,13 +16,13 @@ import trio
 from outcry.consensus import Committee, Finalized
 from outcry.consensus.faults import BadVoteSignature, WrongEpoch
 from outcry.exchange import BlockInput
+from outcry.exchange.buffered_feature import BufferedFeature
 from outcry.node.execution.state import read_state
 from outcry.node.sync.snapshots.contents import load, read_head
 from outcry.node.sync.snapshots.maker import write_in_child
 from outcry.node.sync.snapshots.service import RECORDS_PER_EPOCH, Snapshots, is_due
 from outcry.node.sync.snapshots.signing import Signatures, is_signed
 from outcry.primitives.ipfs.cid import cid_of
-from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.storage import SnapshotFolder
 from outcry.storage.file_buffer import DESCRIPTORS
 from outcry.storage.view import QUERY_READERS
@@ -135,11 +136,10 @@ time.sleep(60)
 
 def test_the_larger_the_state_the_more_epochs_go_by():
     def epochs(records, attached=0, epoch_ms=60_000):
-        pool = SimpleNamespace(attachments=lambda: {"log": range(attached)})
+        pool = Mock(BufferedFeature, attachments=lambda: {"log": range(attached)})
         held = SimpleNamespace(accounts=0, open_orders=records, waiting_orders=0)
         state = SimpleNamespace(exchange=SimpleNamespace(features=[pool], statistics=lambda: held))
         state.exchange.changed_epoch_ms = 0
-        state.upgrades = SimpleNamespace(version=PROTOCOL_VERSION)
         return [epoch for epoch in range(1, 13) if is_due(state, epoch, epoch_ms)]
 
     assert epochs(0) == list(range(1, 13))

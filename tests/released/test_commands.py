@@ -15,7 +15,7 @@ from outcry.consensus.announcement import Start
 from outcry.devnet.report import ChatReport, DemoReport, LatencyReport
 from outcry.node.audit.replay import replay
 from outcry.node.config import load_config
-from outcry.node.faults import EarlierRules, PredecessorMissing
+from outcry.node.faults import EarlierRules, HandoverUnusable, PredecessorMissing
 from outcry.node.genesis.document import load_genesis
 from outcry.node.process import run_node
 from outcry.node.tables import feature_tables
@@ -100,6 +100,16 @@ def test_a_node_without_its_predecessor_stops_and_changes_no_file(node, missing,
     with pytest.raises(PredecessorMissing, match=f"scripts/predecessor {missing}") as raised:
         run_node(node.path)
     assert (raised.value.code, contents(node.folder)) == ("E516", before)
+
+
+@pytest.mark.usefixtures("missing")
+def test_a_node_does_not_go_back_to_the_predecessor_that_has_just_started_it(monkeypatch):
+    monkeypatch.setenv("OUTCRY_HANDED_OVER", "1")
+    with pytest.raises(HandoverUnusable):
+        predecessor.run_predecessor([])
+    predecessor.forget_handover()
+    with pytest.raises(PredecessorMissing):
+        predecessor.run_predecessor([])
 
 
 @pytest.mark.parametrize(

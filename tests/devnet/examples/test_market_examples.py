@@ -23,6 +23,7 @@ EXAMPLES = [
     if not language
 ]
 BLOCK_MS = 1_000
+LOT_UNITS = 1_000  # as in a real market, the fee for one lot is a whole unit
 CHANGE = re.compile(r"changes (?P<name>\w+) to (?P<size>\d+) at (?P<price>\d+)")
 OFFER = re.compile(r"offers (?P<to>\w+) (?P<size>\d+) at (?P<price>\d+)")
 ACCEPT = re.compile(r"accepts (?P<size>\d+) of it")
@@ -45,11 +46,11 @@ PARENT = re.compile(
 def test_an_example_comes_out_as_printed(example):
     title, *lines = example.splitlines()
     rules = read_markets([title.replace("XOM-USD", "PLAIN")])[-1].rules
-    world = World(markets=[Market("BASE-QUOTE", 0, 1, 10, 2, 1_000, 2_000, rules)])
+    world = World(markets=[Market("BASE-QUOTE", 0, 1, LOT_UNITS, 2, 1_000, 2_000, rules)])
     traders = {"alice": world.alice, "bob": world.bob, "carol": Trader(3), "dave": Trader(4)}
     for token in (BASE, QUOTE):
         world.chain.add(traders["carol"].address, token, 1_000_000)
-    world.chain.add(traders["dave"].address, BASE, 200)
+    world.chain.add(traders["dave"].address, BASE, 20 * LOT_UNITS)
     authorizations = [traders[name].authorize() for name in ("carol", "dave")]
     world.run(*authorizations, report=world.chain.entries)
     said = []

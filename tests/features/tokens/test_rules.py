@@ -257,5 +257,4 @@ def test_a_perpetual_market_cannot_pose_as_another(world, asset):
 
 def test_listed_perpetual_markets_are_limited(world, monkeypatch):
     monkeypatch.setattr(perpetuals, "LISTED_ITEMS_MAX", 0)
-    monkeypatch.setattr(perpetuals, "LEGACY_LISTED_ITEMS_MAX", 0)
     assert codes(world.vote(SOL, [0])) == ["E196"]
