@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli.output import say
-from outcry.cli.running import sigterm_interrupts
 
 if TYPE_CHECKING:
     from outcry.devnet.cluster import Cluster
@@ -52,6 +51,8 @@ def running_cluster(directory: Path) -> "Cluster":
 @contextmanager
 def stopped_unless(cluster: "Cluster", *, keep: bool) -> Iterator[None]:
     """Stop the cluster when the block ends, also by SIGTERM; with `keep`, only if it fails."""
+    from outcry.cli.running import sigterm_interrupts  # imports trio, which no help text needs
+
     with sigterm_interrupts(), cluster:
         yield
         if keep:

@@ -18,7 +18,7 @@ def test_it_prints_a_table_and_writes_what_it_saw(outcry, tmp_path):
     done = outcry("devnet", "participation", *words)
     assert done.code == 0, done.err
     assert "colluding" in done.out
-    assert "not reached  50 sybils" in done.out
+    assert "not reached  none of 50 sybils" in done.out
     assert "holds  all members agree" in done.out
     found = json.loads(report.read_bytes())
     assert found["epochs_run"] == 2
