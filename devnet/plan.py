@@ -49,7 +49,7 @@ class Plan:
     insurance_usd: int = INSURANCE_USD
     has_outside_pools: bool = False
     has_chains: bool = False
-    seats: int = LEGACY_VALIDATORS_MAX  # released programs can read no other number
+    seats: int = LEGACY_VALIDATORS_MAX
     window_s: int = 0
     vault_version: int = GUARDED_VERSION
     day_s: int | None = None

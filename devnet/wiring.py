@@ -67,15 +67,12 @@ def write_config(
         "evm.endpoints": [wiring.evm or state.evm],
         **SETTINGS,
     }
-    # Learned addresses would bypass rewired links, and earlier releases lack the setting.
-    if not wiring.addresses and node.name not in wiring.commands:
+    if not wiring.addresses:  # learned addresses would bypass rewired links
         settings["p2p.private_networks"] = [host]
     if _is_one_process(state, node, wiring):
         settings["node.processes"] = 1
     if state.keep:
         settings["storage.keep"] = state.keep
-    elif node.name in wiring.commands:
-        settings["storage.keep"] = "100 GB"  # earlier releases do not know "auto"
     if node.name in wiring.with_worker:
         settings["node.api_workers"] = 1
     creation.write_config(layout.node(node.name) / "config.toml", settings)
@@ -95,7 +92,7 @@ def forced_processes() -> int | None:
 def _is_one_process(state: ClusterState, node: NodeState, wiring: Wiring) -> bool:
     """Whether to depart from the usual two processes, which only cost if they lack a core each.
 
-    A node behind a command may be of a release without the setting. Errors: `ProcessesInvalid`.
+    A node behind a command keeps both, as operators run it. Errors: `ProcessesInvalid`.
     """
     if forced := forced_processes():
         return forced == 1

@@ -45,7 +45,7 @@ async def run_outcomes(maker: Trader, resolve: Resolve, progress: Progress) -> N
     while True:
         try:
             await renew_outcomes(maker, resolve)
-        except Fault as fault:  # such as on a network of an earlier release
+        except Fault as fault:
             if fault.code not in told:
                 progress(f"outcome markets are not renewed ({fault.code}): {fault.sentence}")
             told.add(fault.code)

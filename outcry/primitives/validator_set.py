@@ -78,11 +78,6 @@ class ValidatorSet(Record):
         return self.stays or self.epoch
 
     @property
-    def is_responsive(self) -> bool:
-        """Whether it was elected under version 8 of the protocol, or a later one."""
-        return self.seed.startswith(RESPONSIVE_MARK)
-
-    @property
     def is_by_ballots(self) -> bool:
         """Whether it was elected under version 9 or a later one; see `marked_seed`."""
         return self.seed.startswith(BALLOTS_MARK)

@@ -99,7 +99,7 @@ UNPLAYED_ACTIONS = {
     "ConvertAndPay": "The page gives `convert` no payee.",
     "Leave": "It has no fields, and needs a validator of the user's own.",
     "OpenOutcome": "It is `OpenIndexOutcome` on a feed, which needs the validators' vote.",
-    "Withdraw": "Only contracts send it, and networks before version 6 of the protocol.",
+    "Withdraw": "Only contracts send it.",
 }
 
 
