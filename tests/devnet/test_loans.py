@@ -143,7 +143,7 @@ async def test_real_validators_refuse_attacks_and_anybody_takes_what_is_exposed(
             assert (await cheat.loans.rounds(), await lender.loans.liquidate_exposed()) == ([], 0)
 
             assert await refusal(cheat, Expose([to_word(weak[0].secret)])) is None
-            assert await until(lender.liquidate_exposed) == 1
+            assert await until(lender.loans.liquidate_exposed) == 1
             (held,) = await lender.loans.rounds()
             assert (held.is_single, held.finder) == (True, "0x" + lender.address.hex())
             height = (await lender.status()).height
