@@ -175,7 +175,7 @@ def test_no_error_says_that_nothing_was_sent_after_a_node_has_kept_it(play):
 
     result = play("marketplace.remove_profile", keep_then_pose_as_old)
     assert is_harmless(result)
-    assert result.ending.word == "E446"
+    assert result.ending.word == "E103", "neither E101 nor E159, which promise that"
 
 
 def test_a_false_version_does_not_split_an_order_from_its_leverage(play):

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 import trio
+from msgspec.structs import replace
 
 from outcry.cli.operating.alarms import review, submission
 from outcry.client import Wallet
@@ -146,5 +147,6 @@ def test_a_vote_that_cannot_count_is_refused_with_its_reason(desk):
     assert VoteDataMissing.code in desk("confirm 2 NODE --wallet w0 --yes").err
     assert VoteFileInvalid.code in desk("confirm 1 --request w0 --output signed").err
     assert "exists" in desk("confirm 1 NODE --wallet w0 --output w0 --yes").err
-    save_genesis(desk.watchers[0].path.parent / "genesis.json", GENESIS)
+    unguarded = replace(GENESIS, exchange=replace(GENESIS.exchange, vault_version=2))
+    save_genesis(desk.watchers[0].path.parent / "genesis.json", unguarded)
     assert NoGuard.code in desk("alarms NODE").err
