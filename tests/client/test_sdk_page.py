@@ -15,7 +15,6 @@ from outcry.features.leases.types import LEASE_BYTES_MAX
 from outcry.features.notes.client.shielded_wallet import ShieldedWallet
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
 from tests.client.single_node import ROOT
-from tests.manual.comparison import Comparison
 
 PAGE = (ROOT / "docs" / "reference" / "sdk.md").read_text()
 
@@ -45,18 +44,19 @@ DAY_MS = 86_400_000
     [
         ("export", f"{ANSWER_BYTES_MAX >> 20} MiB"),
         ("batch", f"{ACTIONS_ITEMS_MAX} actions"),
-        ("scale", f"2 to {ACTIONS_ITEMS_MAX} orders"),
-        ("twap", f"every {SLICE_S_DEFAULT} seconds, for a day"),
+        ("scale", f"2 to {ACTIONS_ITEMS_MAX}"),
+        ("twap", f"every {SLICE_S_DEFAULT} seconds"),
+        ("twap", "at most a day"),
         ("cancel_after", f"{SWITCH_MS_MIN // 1_000} seconds to a day"),
         ("wait_executed", f"{EXECUTED_DEADLINE_S:g}, or to {HEARD_DEADLINE_S:g}"),
-        ("insist", f"{ACTIONS_BYTES_MAX} bytes"),
+        ("insist", f"{ACTIONS_BYTES_MAX:,} bytes"),
         ("leases.lease_file", f"{LEASE_BYTES_MAX >> 30} GiB"),
     ],
 )
 def test_a_limit_in_the_reference_is_the_programs(method: str, fact: str) -> None:
     entries = re.split(r"\n(?=- `|#)", PAGE)
     [entry] = [one for one in entries if re.match(rf"- `(await )?{method}\(", one)]
-    assert Comparison(" ".join(entry.split()), [fact]).missing == []
+    assert fact in " ".join(entry.split())
 
 
 def test_limits_in_words_are_the_programs() -> None:

@@ -5,6 +5,7 @@ import pytest
 from outcry.consensus.faults import DoppelgangerSeen
 from outcry.node.exits import _EXITS, Exit, exit_of, run_to_end
 from outcry.node.faults import ConfigInvalid, PortTaken, VersionUnknown
+from outcry.node.signing.faults import SignerUnusable
 from outcry.p2p.faults import ListenFailed
 from tests.test_faults import ERRORS
 
@@ -38,6 +39,10 @@ def test_each_kind_of_fault_has_its_code(fault, code):
 
 def test_of_several_faults_the_most_dangerous_counts():
     assert exit_of([DOUBLE, BUSY, ConfigInvalid("x")]) == Exit.IN_DOUBT
+
+
+def test_an_unusable_signer_is_wrong_use():
+    assert exit_of([SignerUnusable("x")]) == Exit.WRONG_USE
 
 
 def test_a_defect_beside_it_does_not_hide_that_a_validator_met_its_double(capsys):

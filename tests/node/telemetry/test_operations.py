@@ -8,10 +8,14 @@ import yaml
 
 from outcry.consensus.late import LATE_ROUNDS_MAX
 from outcry.consensus.leaders import PENALTY_ROUNDS_MAX
+from outcry.consensus.participation.score import SCORE_ONE, SCORE_START
 from outcry.consensus.replica.watch import WATCH_MARGIN_MS
 from outcry.consensus.timing import Timing
+from outcry.features.funds.service.monitor import OUTFLOW_PERCENT_MIN
 from outcry.node.agreement.driver import UNEXECUTED_BLOCKS_MAX
+from outcry.node.node import CATCHING_UP_HEIGHTS
 from outcry.node.opening import JOURNAL_BYTES_MAX
+from outcry.node.settlement.gas_account import ROLLUPS_MIN
 from outcry.node.telemetry.dashboard import dashboard
 from outcry.p2p import Limits
 
@@ -127,6 +131,23 @@ def test_texts_of_alerts_have_the_limits_of_the_program():
         "OutcryExecutionBehind": f"at {UNEXECUTED_BLOCKS_MAX} blocks",
     }.items():
         assert part in texts[alert]
+
+
+@pytest.mark.parametrize(
+    ("alert", "thresholds"),
+    {
+        "OutcryExecutionBehind": [CATCHING_UP_HEIGHTS],
+        "OutcryGasLow": [ROLLUPS_MIN],
+        "OutcryScoreLow": [SCORE_START / SCORE_ONE],
+        "OutcryQuorumSlow": [Timing().round_timeout_ms / 3_000],
+        "OutcryJournalLarge": [JOURNAL_BYTES_MAX / 2],
+        "OutcryPeerQueueGrows": [Limits().outbox_messages_max / 4, Limits().outbox_bytes_max / 4],
+        "OutcryFundDrains": [OUTFLOW_PERCENT_MIN],
+    }.items(),
+)
+def test_the_thresholds_of_an_alert_follow_the_limits_of_the_program(alert, thresholds):
+    [expression] = [rule["expr"] for rule in RULES if rule["alert"] == alert]
+    assert [float(found) for found in re.findall(r"[<>]=? ([\d.]+)", expression)] == thresholds
 
 
 def test_a_threshold_is_drawn_where_its_alert_rings():
