@@ -1,6 +1,9 @@
 """Compile the contracts of `routing` and `evm`, or the named ones, into their artifacts.
 
 python scripts/routing_contracts.py Aggregator
+
+Even a changed comment gives a contract a new address, while allowances and signed orders stay with
+the old one. If the old aggregator was released, add it to `EARLIER_RELEASES`.
 """
 
 import json

@@ -1,4 +1,8 @@
-"""The price of gas: EIP-1559 fees by urgency, the data fee of rollups, and access lists."""
+"""The price of gas: EIP-1559 fees by urgency, the data fee of rollups, and access lists.
+
+The tip is the median of a percentile over recent blocks. The data fees of the OP Stack and of
+Arbitrum were tested only against stand-ins.
+"""
 
 from dataclasses import dataclass
 from statistics import median_low

@@ -3,6 +3,10 @@
 The vault's `claim_all` gives each payment `PAYMENT_GAS_MAX`, and succeeds even if one fails. So an
 estimate alone may be too low. Under Amsterdam a new holder costs more than that gas: only the
 transaction's reservoir (EIP-8037), which reaches every call in full, can pay for it.
+
+A gas limit above 2^24 makes that reservoir, and the account must own the price of all of it. If the
+endpoint refuses the transaction, each new holder is paid separately. A receiver of coins who adds a
+delegation just before the payment can use up the reservoir, at the sender's cost.
 """
 
 from collections.abc import Sequence

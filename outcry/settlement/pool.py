@@ -5,8 +5,27 @@
         await chain.send(open_call(balances.annex, balances.accounts_root), pool.address)
     await chain.send(notes_call(keys, claim, proof, recipient, fee, gaps), pool.address)
 
-Anybody may send the calls. What the pool refuses is a `TransactionReverted` with a reason that
-docs/internals/vault.md explains. Views are synchronous: run them in a thread.
+Anybody may send the calls. What the pool refuses is a `TransactionReverted` with one of the
+reasons below. Views are synchronous: run them in a thread.
+
+    open      once, after the last rollup block's window: the vault sets aside what is `hidden`
+    take      pays two notes to the recipient that the proof names; new notes would be lost
+    unlock    the sender pays a position's debt, and the recipient gets one token of its collateral
+    settle    after `GRACE_S`: lenders get collateral worth the debt at the last prices
+    present   counts an account's shares as its owner's; `take` does so for shares in notes
+    collect   pays a lender's part of one token
+
+A call moves one token, so a token or receiver that refuses holds back nothing else. Verifying keys
+come with each call, so a network can hold its ceremony after its genesis. Shares in notes get all
+that lenders own, the reserve too. Some figures have no view, and need `eth_getStorageAt`.
+
+    not stopped, not final yet, not open, not due    too early
+    wrong annex, wrong loans, wrong keys             not those of the last rollup block
+    wrong proof, no scalar                           the proof fails, or an input is too large
+    unsound key                                      gamma equals delta, so anybody could forge
+    wrong gap, spent                                 the nullifier was used in the exchange, or here
+    no debt, zero units                              it was paid already
+    more than hidden                                 notes and positions no longer hold so much
 """
 
 from collections.abc import Sequence

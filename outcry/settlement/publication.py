@@ -8,6 +8,10 @@ balance, once the nodes are gone. `changes` are those of `primitives.evm.balance
 stand the withdrawals in the order of their tree:
 
     varint(count) || each: 20 bytes account || varint(token) || varint(units) || varint(fee)
+
+The parts are in the events `Published`, and the last one in `RollupCommitted`; each names the hash
+of the one before. They are logs, because a sender could hide input data behind a contract, and
+blobs are gone after some weeks. The exit kit's `exit.py` reads this format independently.
 """
 
 from collections.abc import Iterable, Sequence

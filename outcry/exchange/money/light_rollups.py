@@ -7,6 +7,9 @@ The vault and its readers cannot tell the two kinds apart.
 
 While few accounts have changed, every rollup block is full. Otherwise a full one fixes its contents
 in one block, hashes its leaves in the following ones, and is cut when that is done.
+
+A full one is also due when a token was admitted, or much of the shielded pool's log is unpublished.
+If an epoch begins while one is due or unfinished, that one block does all the remaining work.
 """
 
 from bisect import bisect_right

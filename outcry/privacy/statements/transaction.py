@@ -11,6 +11,14 @@ The verifier must check the claim: the root is one of the tree, the nullifiers a
 `out`, `lent` and `debt` are amounts, and `lent` is no more than `debt` is worth; no slot but that
 of the token is 1, the others are 0; prices and limit have `PRICE_BITS`, and with a slot or a
 `debt` they are no better than the true ones.
+
+With a `limit` of 0, the owner of a weak position could move it away from each liquidation for a
+unit and a fee.
+
+For origins, a position counts as both spent and made: otherwise one that was opened with a false
+origin would launder what passes through it. Its watchers read a change from `told`, the collateral
+added plus H(z, nullifier). A dummy position's place is 2^30 beyond the tree, so its nullifier is
+never a real one, and its new leaf is a hash plus 1, which nobody can open.
 """
 
 from collections.abc import Sequence

@@ -1,4 +1,10 @@
-"""Writes and reads the calls of `Aggregator.vy`, and reads its event."""
+"""Writes and reads the calls of `Aggregator.vy`, and reads its event.
+
+Each hop sells an exact fraction of what the swap holds of a token, so unchanged pools pay the quote
+to the unit. For an exact output the swap spends the quoted input. If that buys too little, the
+route runs once more within the most input, so the receiver may get a little more. The receiver
+cannot be a contract that passes coins on.
+"""
 
 from collections import Counter
 from collections.abc import Iterable, Iterator

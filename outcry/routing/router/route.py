@@ -1,4 +1,8 @@
-"""The result of a search: which pool gets how much."""
+"""The result of a search: which pool gets how much.
+
+A hop's gain is the output that the route would lose without its pool. Price impact compares the
+output with that at each pool's first price, after fees.
+"""
 
 from dataclasses import dataclass
 

@@ -1,4 +1,8 @@
-"""Balancer v2: weighted and stable pools, whose tokens one vault holds."""
+"""Balancer v2: weighted and stable pools, whose tokens one vault holds.
+
+It has weighted pools of versions 1 to 3, and stable pools of version 2, but no composable ones.
+Neither a disabled factory nor recovery mode stops a pool's swaps, so such pools are still used.
+"""
 
 from abc import abstractmethod
 from collections.abc import Mapping, Sequence

@@ -1,4 +1,9 @@
-"""The defaults of known chains. `scripts/deployments.py` derives them from the makers' packages."""
+"""The defaults of known chains. `scripts/deployments.py` derives them from the makers' packages.
+
+The packages lack Balancer on Base and its factories after February 2023. SushiSwap v3 has the code
+of Uniswap v3. A Balancer factory's code contains a time that its package does not tell, so
+`code_gaps` leaves that constant out of the hash.
+"""
 
 from importlib.resources import files
 from typing import Annotated, Any

@@ -3,6 +3,11 @@
 A provider can open a position at any price in an empty pool, and trade it back to the true one at
 once. So a loss counts only since the position's *baseline*: what it holds at the reference price
 after its first day. To falsify that, it must be open to arbitrage.
+
+A new position's cover is set aside as far as the sponsor with most free cover has it. The reference
+price is the oracle's if it prices both tokens, and otherwise the pool's mean. Free cover can be
+taken back at once, so displacing a sponsor costs a fee. A decrease first takes the liquidity
+without cover, and then frees cover in proportion.
 """
 
 from collections import Counter, OrderedDict

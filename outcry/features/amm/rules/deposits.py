@@ -1,4 +1,9 @@
-"""Plans a new position without changing anything, and compares deposits in different tokens."""
+"""Plans a new position without changing anything, and compares deposits in different tokens.
+
+A provider names the prices that it accepts. If the pool is less than a lot away, it moves there:
+the provider pays the input, and the network gets the output. So the first provider sets the price,
+and dust cannot spoil a pool. During a halt no position can open or grow.
+"""
 
 from typing import NamedTuple
 

@@ -1,4 +1,13 @@
-"""The liquidity pool of one market: its curve, its positions, and its quotes in the book."""
+"""The liquidity pool of one market: its curve, its positions, and its quotes in the book.
+
+The pool trades while its next lot, with the fee, is better than the best resting order. Several
+lots are one swap, whose sum is rounded once and shared by two neighbouring prices. The last lot has
+its own price, so stop orders and candles see where the pool stands. Self-trade prevention ignores
+positions. Providers get all of the pool's fee, and takers also pay the market's.
+
+A step is a crossed bound, or each 256th possible one. An envelope has as many steps as an order,
+and each planned swap takes one more, even if it is refused; later actions get E670.
+"""
 
 from bisect import bisect_left, insort
 from typing import Final, Protocol

@@ -1,4 +1,10 @@
-"""Opens and ends the positions of all pools, and pays their earnings."""
+"""Opens and ends the positions of all pools, and pays their earnings.
+
+Closing an account or a market ends positions, and so does a withdrawal through the vault that needs
+their money. Surplus positions end as the next block begins. Those with later tokens rank only
+within their group, the pools with the same later tokens, and each group can keep an equal share of
+the room.
+"""
 
 from bisect import bisect_left, insort
 from collections import Counter, defaultdict

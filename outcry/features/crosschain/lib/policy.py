@@ -4,6 +4,18 @@
 
 A program that was interrupted asks again, and gets a safe answer. `tests/features/crosschain/model`
 searches all histories of this function against any other side.
+
+Its callers keep these rules as well:
+
+    - Pay or take only on a state that validators have signed, and count its age. A node could
+      invent a lock or a turn.
+    - Give up a request only if a signed state lacks its lock after the terms have expired. A node
+      could hide a lock until its owner's turn is over.
+    - Keep a swept lock in the journal until the sweep is final, because of reorganisations.
+    - Pay or return only if the journal shows that no other payment was signed.
+
+No share is sent in a turn's last quarter, because a late one lets the other side take both sums.
+The exception is an owner who sees less than half of the payment, and would lose its lock for it.
 """
 
 from enum import Enum, StrEnum, auto

@@ -1,6 +1,12 @@
 """The feature that keeps locks and solvers, and carries out takes.
 
 It is apart from `Crosschain`, so that takes go on while that is paused.
+
+A share is a take's only authorization, so any account can send it, also through the vault. A
+block's takes come before its other actions, and count even in an envelope that has expired, has a
+used nonce or a revoked key. If this feature is paused, no lock changes and no turn ends.
+
+A confirmation asks for no rollup block, which would cost validators far more than the lock's fee.
 """
 
 from collections import Counter

@@ -4,6 +4,9 @@
     joint = curve.add_points(curve.point(mine), theirs)
 
 Scalars stay bytes: all arithmetic on them is libsecp256k1's or libsodium's.
+
+On Ed25519 a point must be in the prime-order group, and a published scalar must be reduced.
+Otherwise the sum of the shares need not be the joint key.
 """
 
 from hashlib import sha256, sha512

@@ -1,4 +1,8 @@
-"""Averages of indexes, with one sample for each second in which the voters' price is good."""
+"""Averages of indexes, with one sample for each second in which the voters' price is good.
+
+The mean is rounded up to a tick, so it is above a threshold exactly if the true mean is. If fewer
+than half of a window's seconds have a sample, sampling goes on for another window.
+"""
 
 from collections.abc import Iterable
 from functools import cache

@@ -7,6 +7,11 @@
 
 Reports are counted at the deadline, and not as soon as there are enough. So a source has until then
 to correct its value, and quick liars weigh no more than slow voters.
+
+An extension runs from the block that grants it, so an outage of the network uses up only one. After
+a pause the delay begins anew, and voters get time for their reports. The duty `oracle` counts the
+worse of a voter's records in prices and in feeds: an epoch has thousands of prices, so a sum would
+make silence free.
 """
 
 from collections import Counter

@@ -5,7 +5,17 @@
     score.owners, score.advice
 
 A wallet knows which of an observer's clues are true, and counts the owners that all these fit.
-docs/internals/linking.md lists them. web/protocol/src/funds/score.ts must give the same results.
+They are listed below. web/protocol/src/funds/score.ts must give the same results.
+
+    purchase     those who have shielded enough of both tokens, and no earlier than the wallet;
+                 if it shielded about the cost, or within the hour, only those who did so too
+    ticket       its level, less the part of earlier buyers who have revealed themselves
+    redemption   the owners of its batch or purchase; after an hour, the buyers of its size since,
+                 if they are more. For several purchases, the owners that all have in common
+    withdrawal   the owners of that redemption or purchase; for a part, and later, those buyers
+
+An owner who gets a withdrawal has revealed itself. Subaccounts count as their owner, and the
+treasury does not count. The wallet asks the node for both, without a proof.
 """
 
 from bisect import bisect_left

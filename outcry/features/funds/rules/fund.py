@@ -5,6 +5,10 @@
 
 A fund keeps its own count of what is idle. If gifts to its account counted, the holder of its only
 share could make all later shares consist of money that earns nothing.
+
+At first a share is one unit of liquidity. Purchases are rounded up, and redemptions down. A
+purchase needs a pool that has liquidity, because it cannot set the price. A redemption also works
+in a halt, and after the market has closed. Rewards in a third token go to the network.
 """
 
 from contextlib import suppress

@@ -1,6 +1,10 @@
 """Queues, in which accounts wait until enough owners buy the same shares at once.
 
 A block tries one queue, and queues take turns. So tickets that never make a batch cost little.
+
+A batch waits during a halt, while redemptions are paused, and while the vault lacks too much of the
+log. While queues are paused, tickets do not expire, but can be cancelled. A withdrawal through the
+vault leaves tickets and allocations alone, and closing the account ends them.
 """
 
 from collections import Counter, OrderedDict

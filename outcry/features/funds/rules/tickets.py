@@ -1,4 +1,9 @@
-"""The tickets of all queues, and which of them make a batch."""
+"""The tickets of all queues, and which of them make a batch.
+
+An owner has one ticket in a queue, with all its subaccounts together, and the treasury has none.
+The batch is the largest set of tickets that cover the cost, and in which no level exceeds its size;
+of too many, the oldest go first. Each becomes a shielding with its account as origin.
+"""
 
 from collections import OrderedDict
 from collections.abc import Iterable

@@ -1,7 +1,12 @@
 """Purchases of shares from notes, and redemptions into notes.
 
 For the pool's daily limit a purchase is a withdrawal, and a redemption a shielding. If that made no
-room, one provider could buy and redeem in turns until nobody can withdraw.
+room, one provider could buy and redeem in turns until nobody can withdraw. That limit therefore
+protects only notes from a forger of proofs, and each fund has a limit of its own.
+
+Each proof of a purchase is bound to the fund, the shares and the other's nullifiers. No payment can
+name shares. A redemption's proof could give its remaining shares to another wallet, which harms
+nobody.
 """
 
 from collections import OrderedDict

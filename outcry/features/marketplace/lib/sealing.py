@@ -5,6 +5,10 @@
     note = open_document(sealed, secret, OrderNote)
 
 A sealed bundle is a sealed box with a fresh key, then the bundle encrypted with that key.
+
+The shop key is an X25519 key: the hash `outcry/shop-key/1` of the wallet's signature of a fixed
+sentence, so each device finds it again. A review's key is the hash `outcry/review-key/1` of the
+shop key and the purchase's number.
 """
 
 from collections.abc import Iterable, Iterator

@@ -2,6 +2,9 @@
 
 A bond counts only as far as it is older than the purchase, and unbonds slowly. Otherwise a party
 could post one just for its own draw.
+
+The draw uses the beacon. With a block's hash, the party that appeals could try until it gets its
+own arbiter. Chances follow bonds, and a displaced arbiter is not drawn until it returns.
 """
 
 from bisect import bisect_left, bisect_right

@@ -1,4 +1,14 @@
-"""What the marketplace keeps for accounts: money in escrow, bonds, and files."""
+"""What the marketplace keeps for accounts: money in escrow, bonds, and files.
+
+Accounts are free, so only a price protects the validators' room. Large bundles share as much room
+again as all leases have. Each doubling of their price halves the largest new bundle (E270), so a
+listing can always be renewed. With the default room and prices, keeping out all bundles above 512
+MiB, 16 MiB or 1 MiB costs about 107, 500 or 7,000 dollars for 60 days. Small bundles always fit,
+and only their number limits them, to about 25 GB.
+
+Validators keep a listing's bundle until it is off sale and its reviews have closed, an order note
+until the purchase ends, a delivery until reviews close, and a review as long as its purchase.
+"""
 
 from collections import Counter
 from collections.abc import Iterable

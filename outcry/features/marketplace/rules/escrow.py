@@ -1,6 +1,15 @@
 """The states of an escrow. Each has a deadline, and an outcome that needs nobody.
 
 The classes of the steps say who can take them when; `Escrows.expire` has the outcomes.
+
+The seller can refund in every state. A release or a split needs a shipment, or the seller would
+lose the order note. A step after its deadline is refused even if no block has come to it yet.
+
+A seller's own arbiter earns its fee whatever it rules, so a buyer can always have one drawn
+instead. A ruling that an appeal changes earns no fee. An appeal needs a deposit, because a side
+that has lost everything has nothing in the escrow; if the appeal brings it nothing, the deposit
+pays the second arbiter. If no arbiter is drawn in time, the ruling stands, or else each side gets
+half.
 """
 
 from typing import Final

@@ -1,4 +1,8 @@
-"""Reviews. Blocks are public, so a review is sealed until the other side can no longer react."""
+"""Reviews. Blocks are public, so a review is sealed until the other side can no longer react.
+
+If all validators that have its key are gone, the author can publish it. A purchase that the buyer
+cancels has no reviews, or anybody could write a thousand for nothing.
+"""
 
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.features.marketplace.rules.custody import check_size

@@ -1,6 +1,9 @@
 """The caps on open interest, which keep a false or void result from being worth its cost.
 
 There are two ways to get one: corrupting the source, and bribing voters with a third of the power.
+
+At the cap, two buyers cannot trade with each other, but holders can still sell. If the cap falls,
+existing contracts stay. Voiding does not stop an owner who fills it, but a credential can.
 """
 
 from fractions import Fraction

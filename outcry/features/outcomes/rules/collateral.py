@@ -3,6 +3,8 @@
 A buyer pays its price into the collateral, and a seller takes its price out. Prices of Yes and No
 add up to one token. So two buyers create a fully paid pair, two sellers dissolve one, and a trade
 between a buyer and a seller leaves the collateral as it is.
+
+A result causes no rollup block, or a market's small fee would buy one.
 """
 
 from collections import Counter

@@ -1,6 +1,10 @@
 """The proven ledger after all that is matched, and the events of all that changes it.
 
 It hashes no tree: the validators' services build each block from its slots.
+
+Whatever it accepts must be provable. All fills of an order in a block become one slot, at the place
+of the first, when its money was reserved already. A higher fence, a new key or a forced withdrawal
+first cancels the orders that it ends. After a revert, order numbers stay used.
 """
 
 from collections import Counter, defaultdict

@@ -1,4 +1,10 @@
-"""The pay of the validators that commit and prove blocks."""
+"""The pay of the validators that commit and prove blocks.
+
+The state's fees reach the provers' account in the signed ledger, into which anybody can pay. A
+call's sender is paid only if no quorum names a validator: near a change of turns, after all turns,
+in the turn of a validator without a bond, or if validators disagree about the times. Only then can
+a copied call earn anything.
+"""
 
 from collections import Counter, deque
 from typing import Final

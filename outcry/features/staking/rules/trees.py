@@ -7,6 +7,7 @@ Voters decide on jail, admission and scores, so none of these matters here.
 
 A replaced tree still judges rollup blocks for days, so snapshots keep it. But voters can make block
 time run fast, and a vote needs its tree. So nodes also store all trees (`node.execution.marks`).
+That takes 72 MB a year with 4,096 validators.
 """
 
 from typing import Final

@@ -7,6 +7,14 @@
     chain.send(quorum.commit(block, absent, bls.aggregate([key.sign(digest) for key in keys])))
 
 Tokens go by the vault's ids. Any method that reads can raise a `ChainFault`.
+
+The contract stores the signers, up to 64, or 32 in version 1. After a change nobody can commit
+until somebody has sent the new ones. A rollup block names them before it is final, or an alarm
+would leave the state to former validators for days. The sender of a commit is not signed, so that
+the next validator can take over; a stranger who copies a credential only risks its own bond.
+
+Anybody can list a token of the vault, except a fund's shares, and have the fees deposited in the
+vault for the provers. If the vault takes no coin, inbox fees wait for `burn_coin`.
 """
 
 from collections.abc import Iterator, Sequence

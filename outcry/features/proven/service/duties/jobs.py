@@ -1,4 +1,13 @@
-"""Decides which block a validator signs, what it sends, and how long it waits for its turn."""
+"""Decides which block a validator signs, what it sends, and how long it waits for its turn.
+
+A validator signs only the block that follows the last one at the chain's head. If the parent's root
+is also that of an earlier block to which a revert could return, it waits until the parent is final;
+otherwise its signature could admit a void block. Two signatures for one commit cost no stake, so
+they need no journal.
+
+Turns rotate with the block's number. They are shortened so that every validator has one within 10
+minutes, and begins a missing proof within 30 minutes of the commit.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

@@ -1,6 +1,10 @@
 """Notices that the chain can never accept the exchange's next block. No I/O.
 
 Waits go by the chain's own time, so an endpoint that only lags shows no divergence.
+
+That is so if a foreign block is final and confirmed, if the chain's head has lacked the exchange's
+last final block for 2 hours, or if the next block is too old to commit and consumes an entry that
+the confirmed inbox lacks.
 """
 
 from collections.abc import Iterable
