@@ -8,6 +8,10 @@
 The vault accepts a quorum of objections against any rollup block with that number, for ever. So a
 validator first signs a suspicion, which means nothing to the vault, and objects only if a quorum
 suspects. A minority that lags, or whose endpoints lie, thus signs nothing that could be replayed.
+
+A validator does not suspect a number that it is known to have signed, nor while it is silent. After
+objecting it signs no rollup block with that number, so a kept objection finds none to dispute. A
+suspicion signs the hash of `SUSPICION` and the 32 bytes that the objection signs.
 """
 
 from collections.abc import Mapping

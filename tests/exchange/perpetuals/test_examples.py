@@ -1,5 +1,4 @@
-"""The examples of docs/internals/perpetuals.md: each row of its tables is what the exchange
-computes."""
+"""Each row of the tables in examples.md is what the exchange computes."""
 
 import re
 from decimal import Decimal
@@ -24,12 +23,12 @@ from tests.exchange.perpetual_world import (
 from tests.exchange.perpetuals.history import BookedWorld
 from tests.exchange.world import buy, sell
 
-PAGE = Path(__file__).parents[3] / "docs" / "internals" / "perpetuals.md"
+PAGE = Path(__file__).with_name("examples.md")
 
 
 def table(heading):
     """The numbers in the rows of an example, in units."""
-    section = PAGE.read_text().split(f"### {heading}\n")[1].split("\n#")[0]
+    section = PAGE.read_text().split(f"## {heading}\n")[1].split("\n#")[0]
     rows = [line.strip("| ").split(" | ")[1:] for line in section.splitlines() if line[:2] == "| "]
     numbers = [row for row in rows if re.fullmatch(r"[0-9,.]+", row[0])]
     return [[int(Decimal(cell.replace(",", "")) * USD) for cell in row] for row in numbers]

@@ -1,6 +1,6 @@
 """What a sandwich bot takes at each level, and how often an observer finds an address' owner.
 
-With `-s` it prints the table of docs/internals/routing/protection.md.
+With `-s` it prints the figures behind docs/internals/routing/protection.md.
 """
 
 from collections.abc import Callable

@@ -1,6 +1,6 @@
 """Measures the gas of the third vault beside that of the second.
 
-python -m tests.settlement.guard.gas      prints the rows of docs/internals/guard-gas.md
+python -m tests.settlement.guard.gas      prints the figures of docs/internals/guard-gas.md
 """
 
 from copy import deepcopy

@@ -29,9 +29,7 @@ def test_only_single_early_claims_cost_a_fifth_more_than_without_a_window(compar
 
 
 def test_calls_cost_what_the_page_says(compared):
-    found = {call: [new] for call, new in gas.further().items()}
-    for call, (new, *old) in compared.items():
-        found[call] = [new, old[0], new / old[0], old[1], new / old[1]]
-    rows = re.findall(r"^\| ([^|]+) \| (\d.*) \|$", PAGE.read_text(), re.MULTILINE)
-    told = {call: [*map(float, cells.replace(",", "").split("|"))] for call, cells in rows}
-    assert told == {call: pytest.approx(row, TOLERANCE, abs=0.01) for call, row in found.items()}
+    found = gas.further() | {call: new for call, (new, *_) in compared.items()}
+    rows = re.findall(r"^\| ([^|]+) \| ([\d,]+) \|$", PAGE.read_text(), re.MULTILINE)
+    told = {call: int(cell.replace(",", "")) for call, cell in rows}
+    assert found == pytest.approx(told, rel=TOLERANCE)
