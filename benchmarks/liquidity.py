@@ -2,6 +2,9 @@
 
 Orders go to the engine of a whole exchange, with balances, fees and events. Each position has an
 account of its own. All measurements take turns, and count processor time.
+
+A swap is an order that trades 100 lots with a pool. Routes are sought among 200 markets of 21
+tokens, without fetching their depths.
 """
 
 import gc

@@ -3,6 +3,9 @@
 A connected trader with orders and a position watches a perpetual market whose book changes about
 20 times a second. References are the project's aims, a blank page in the same browser under the
 same load, and the Python SDK on the same network.
+
+Chromium is headless and has no graphics card. Memory is that of scripts and the document after
+garbage collection. `--screenshots docs/images` takes the README's pictures.
 """
 
 import argparse

@@ -9,6 +9,20 @@ hundred times a second. Afterwards there are
 
 and a table of how the time divides into stages. Compiled functions are not seen: their time is that
 of whoever calls them. With OUTCRY_PURE=1 in the environment all are, as nodes run the sources then.
+
+On a 2 GHz Xeon, a validator in `five-most --aged` spends 19% of its time on agreement and ordering,
+about 12% each on connections, execution, disk and signatures, and 8% on seals. So no single change
+can double its rate, and these do not pay:
+
+- Compiling the replica and the sequencer. Their own code takes less than a tenth of a node's time,
+  and the attack lab could no longer subclass them.
+- Fewer garbage collections, or one signature for several receipts. They take about 1% and 1.4%.
+- Verifying without threads, switching threads more often, or fetching envelopes later. The gain is
+  within the spread of the runs.
+- Half as many checkpoints. `mirror-100` takes 61 to 77 ms instead of 78 to 82, but orders wait up
+  to 350 ms for a checkpoint.
+- A write-ahead log of 16 MB for the journal instead of 2 MB. Writes take as long on average, and
+  the one that fills the log takes 33 ms instead of 6.
 """
 
 import argparse

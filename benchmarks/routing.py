@@ -1,6 +1,10 @@
 """The router of swaps beside cvxpy and degenbot: `python -m benchmarks.routing`.
 
 All measurements take turns, and count processor time.
+
+The figures are medians of 100 sales of $1,000 to $1,000,000, on generated markets of 200 pools and
+20 tokens, without reading the chain. cvxpy gets the router's price ranges, and solves the problem
+without gas and without a limit of hops; its time includes compiling that.
 """
 
 import gc

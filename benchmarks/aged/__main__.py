@@ -3,6 +3,17 @@
     python -m benchmarks.aged [--rate 1000] [--seconds 120] [--validators 1]
 
 This tree runs with and without local snapshots, each time on a copy of the same network.
+
+After the load, the first validator is killed and started, then stopped and started.
+
+- A restart lasts until the node takes orders and has executed a further block, with its files in
+  the system's cache. After a kill, it depends on the age of the last snapshot.
+- Written bytes are those of all processes, including the indexer, snapshots and the pruning of the
+  generated history. The journal's share is what the agreement's process writes.
+- Memory is read once a second, so the peak can miss a snapshot's child process.
+
+The generated history is one epoch, so the database fits into memory. The load seals its orders on
+the same machine: check that the output shows the rate that you asked for.
 """
 
 import argparse

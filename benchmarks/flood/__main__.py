@@ -1,4 +1,13 @@
-"""Five validators under a flood from one owner and from 1,000, and the cost of the meter."""
+"""Five validators under a flood from one owner and from 1,000, and the cost of the meter.
+
+For a minute, honest traders send 20 sealed orders a second, and owners with 100,000 USD in all send
+300 envelopes a second that pay no fees. Twelve small traders with 100 USD send one order each,
+which their SDK repeats. Afterwards each block is executed three more times, and its best time is
+compared with that of a full block of 500 plain orders.
+
+Floods in large states, through a dishonest node, or through windows that were widened beforehand
+are not measured.
+"""
 
 import tempfile
 from pathlib import Path

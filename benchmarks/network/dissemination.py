@@ -3,7 +3,12 @@
     python -m benchmarks.network.dissemination --nodes 1000 --silent 0.2
 
 A node's own `Tree`, `Parents` and `Children` run on virtual time. Links and execution are modelled,
-and nobody polls; docs/benchmarks.md has the assumptions.
+and nobody polls.
+
+The model has ten blocks of 70 kB a second, 20 ms to execute each, uplinks of 50 Mbit/s, and 10 to
+100 ms between two nodes. By default there are 52 voters, a fifth of all nodes is silent, and half
+of the attesters have no open port. Bytes count only bundles and heights. Times are those of the
+slowest of 60 blocks, until the live attesters have executed it.
 """
 
 import argparse

@@ -4,6 +4,11 @@
     python -m benchmarks.network.latency --voters 52 --seconds 2 --case region
 
 Real replicas run on virtual time, so the figures are the same on every machine.
+
+The first replica takes 40 orders a second. A faulty validator dies, or begins to send a second
+late, when the measurement starts. A message takes 1 or 2 ms, plus the great circle between two
+cities at 120 km a millisecond, and a flush takes 2 ms. Processor time, bandwidth, execution and the
+trip of the key shares are left out.
 """
 
 import argparse

@@ -1,4 +1,8 @@
-"""The most writes a second of five members of etcd on this machine, under etcd's own load."""
+"""The most writes a second of five members of etcd on this machine, under etcd's own load.
+
+The load is `etcdctl check perf --load=l` for 10 s, and takes a large share of the machine. etcd
+signs nothing, and trusts its members.
+"""
 
 import subprocess
 import tempfile

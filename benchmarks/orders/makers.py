@@ -2,6 +2,8 @@
 
 `Makers` runs real `Trader`s in a process of their own. If they need too much of the machine,
 `joined_waits_s` tells from the SDK's queue what envelopes they would send, to be sealed beforehand.
+
+In that case, an order's latency includes its wait in the queue.
 """
 
 import sys

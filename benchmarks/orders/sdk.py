@@ -1,4 +1,11 @@
-"""Measures the SDK's processor time for a sealed order, from the call to its confirmation."""
+"""Measures the SDK's processor time for a sealed order, from the call to its confirmation.
+
+    python -m benchmarks.orders.sdk --against 311628b
+
+Both revisions run uncompiled, and take turns at one local node of this tree, whose genesis the SDK
+of 0.3.0 cannot read. The makers join five orders, as they do at 10,000 a second. Use a quiet
+machine, because a slow node makes the SDK poll.
+"""
 
 import argparse
 import subprocess

@@ -2,6 +2,9 @@
 
 Exchanges with the same accounts, with and without such markets, take turns and count processor
 time. Signatures are left out.
+
+There are 1,000 markets on the averages of two indexes, 10,000 resting orders, and 50,000 holders
+with one position each.
 """
 
 from collections.abc import Sequence

@@ -2,6 +2,10 @@
 
 It counts processor time through whole epochs: a slash, the count, the election of the next set,
 payouts, settlements, rollup blocks, and the checks and answers of all attesters.
+
+There are 4,096 validators, 64 seats and 50,000 delegators, with fees in four tokens. Each ballot
+has 16 choices, and each epoch slashes a validator with a tenth of all delegators. Garbage
+collection, signatures and storage are left out.
 """
 
 from collections import Counter, defaultdict

@@ -2,6 +2,10 @@
 
 The exchange is real, and gets its reports in blocks. Orders go straight to its proven ledger,
 without signatures. The chain, the provers and the validators' polls are simulated.
+
+The chain has blocks of 12 seconds, and finalizes an epoch at a time. Four validators have five
+cores each for proofs. Each call is mined in the next block, and building blocks and reading logs
+take no time.
 """
 
 from collections import defaultdict

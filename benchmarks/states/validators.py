@@ -2,6 +2,9 @@
 
 Of two networks of five validators, one operates a proven state. An order is sealed, and counts from
 the SDK's call until the account's stream has it.
+
+Blocks are cut after a second, so they have much padding. The local chain mines at once: on a public
+one, add the terms' `block_s`, two transactions, and the wait for confirmations.
 """
 
 from collections.abc import AsyncIterator, Awaitable, Callable

@@ -1,6 +1,8 @@
 """One validator executes the same load while more and more clients follow its book.
 
 An order's latency ends on a stream that has subscribed after all the others.
+
+The load is 50 orders a second.
 """
 
 import sys

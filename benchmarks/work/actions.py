@@ -4,7 +4,15 @@
 
 The envelopes come from random histories (`survey`) and from states that were built to make one
 loop long (`large_states`), into which `every_kind` is sent as well.
-docs/internals/benchmarking.md describes the method.
+
+Each envelope counts with its best time in three passes. Proofs of private payments have their
+verdicts beforehand, as in a node. Random histories run with few accounts and with 20,000, on four
+replicas that must count the same work; their times leave out the check of the key and the end of
+the block. Times in large states are those of whole blocks, less an empty one.
+
+Every kind succeeds in a large state, and all but `Fence` are also refused. The large states are not
+combined, and there is none for fund tickets, proven orders, open locks, listed perpetual markets or
+full liquidation rounds. Scheduled work, such as auctions and rollup blocks, is not measured.
 """
 
 import sys
