@@ -15,8 +15,8 @@ from outcry.routing.gas import Urgency
 from outcry.routing.tokens import ChainToken, TokenList
 
 SLIPPAGE_PPM_MAX = 500_000
-WITHIN_S_MIN = 5
-WITHIN_S_MAX = 7 * 86_400
+WITHIN_S_MIN = 5  # of a swap's duration; a shorter one is refused
+WITHIN_S_MAX = 7 * 86_400  # of a swap's duration; a longer one is refused
 SLICES_ITEMS_MAX = 1_000  # and one for each second
 
 Strategy = Literal["immediate", "twap", "vwap", "adaptive"]

@@ -2,6 +2,9 @@
 
 The history may be ahead of the snapshot. So it tells only which orders and fills came up to that
 block, and why orders have ended; the snapshot tells which ones are still open.
+
+The missed period begins a few minutes before the connector stopped, or at the account's last event
+if that is later. The start fails (E076) unless a node has at least its last day.
 """
 
 from collections.abc import Awaitable, Callable

@@ -12,7 +12,10 @@ MarketKind = Literal["spot", "perpetual"]
 
 
 class DailyQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Selects a `day` by any time in it; by default, that of the newest block."""
+    """Selects a `day` by any time in it; by default, that of the newest block.
+
+    A node refuses a day that began before it joined, or while it ran release 0.3 or older (E014).
+    """
 
     day: GivenTime | None = None
 
@@ -30,7 +33,11 @@ class DailyVolume(msgspec.Struct, frozen=True):
 
 
 class DailyFees(msgspec.Struct, frozen=True):
-    """A day's fees in one token, and the shares that add up to them."""
+    """A day's fees in one token, and the shares that add up to them.
+
+    `collected` leaves out what liquidity providers earn in pools, and `traders` is rebates and
+    referral shares. The fees of a day's first block count towards the day of the block before it.
+    """
 
     token: str
     contract: Hex20

@@ -2,6 +2,10 @@
 
 The proposer approves by sending the transaction, so the file never has that signature. Enough other
 owners can execute it themselves: only the Safe's nonce and the deadline decide the outcome.
+
+A proposal is an exact allowance and the swap. If the price moves too far, the swap waits for it to
+return, and keeps the signatures. If the Safe uses the nonce for something else, a new proposal
+needs new signatures; that counts as a failure, as an expiry does.
 """
 
 from contextlib import suppress

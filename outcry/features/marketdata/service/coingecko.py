@@ -36,7 +36,11 @@ class GeckoBookQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class GeckoTradesQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """`limit` counts the trades of both sides together; 0 means as many as possible."""
+    """`limit` counts the trades of both sides together; 0 means as many as possible.
+
+    It counts both even if `type` selects one. `start_time` is inclusive and `end_time` exclusive;
+    they take seconds, milliseconds or a date. To read on, set `after` to the highest `trade_id`.
+    """
 
     ticker_id: GivenSymbol
     type: SideText | None = None
@@ -75,6 +79,9 @@ class GeckoContract(GeckoTicker, frozen=True):
     """A perpetual market. A contract is one of the base currency, and is priced at the mark.
 
     Funding rates are fractions for eight hours, and their timestamp is in seconds.
+
+    `open_interest` counts the long positions, and `open_interest_usd` is their value at the mark,
+    in the margin's stablecoin. `next_funding_rate_timestamp` is when the rate changes.
     """
 
     product_type: str
