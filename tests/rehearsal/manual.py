@@ -128,7 +128,7 @@ _PAGE = "trading/chat.md"
 SAY = Command(_PAGE, "outcry chat say XOM-USD …")
 CHAT_HISTORY = Command(_PAGE, "outcry chat history XOM-USD")
 
-VOTE_POOL = Command("operations/upgrading.md", "outcry vote pool pool.keys --fee …")
+VOTE_POOL = Command("operations/governance.md", "outcry vote pool pool.keys --fee …")
 DEPLOY_STATES = Command("operations/state-contracts.md", "outcry state deploy --evm …")
 
 _PAGE = "operations/proven.md"
