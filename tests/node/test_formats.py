@@ -32,10 +32,24 @@ from outcry.storage import export_heights
 from outcry.storage.snapshots import Manifest
 from tests.node.api.api_world import Trader, World, buy, open_world, sell
 
-PAGE = (Path(__file__).parents[2] / "docs" / "internals" / "formats.md").read_text()
-FENCED = re.findall(r"^```(\w*)\n(.*?)^```$", PAGE, re.M | re.S)
+DOCS = Path(__file__).parents[2] / "docs"
+PAGE = (DOCS / "internals" / "formats.md").read_text()
+REFERENCE = (DOCS / "reference" / "records.md").read_text()
+FENCED = re.findall(r"^```(\w*)\n(.*?)^```$", PAGE + REFERENCE, re.M | re.S)
 LISTED = "".join(text for language, text in FENCED if language in {"records", "actions"})
 RECORDS = [line.partition("   #")[0] for line in LISTED.splitlines()]
+PRINTED = """\
+height 1: batch, envelopes: 0
+height 1: block of round 1
+height 2: batch, envelopes: 2
+height 2: block of round 2
+height 3: batch, envelopes: 1
+  action [1, 0, 2, 105, 20, 1, 1, '']
+height 3: block of round 3
+height 4: batch, envelopes: 1
+  action [1, 0, 1, 105, 5, 1, 1, '']
+height 4: block of round 4, the root
+"""
 
 
 @pytest.fixture
@@ -52,13 +66,11 @@ async def world(tmp_path: Path) -> AsyncIterator[World]:
         yield made
 
 
-async def test_the_example_prints_what_the_page_shows(tmp_path: Path, world: World) -> None:
-    (program,) = [text for language, text in FENCED if language == "python"]
+async def test_the_example_prints_open_and_sealed_actions(tmp_path: Path, world: World) -> None:
+    program = DOCS / "internals" / "read_archive.py"
     export_heights(world.node.index, tmp_path / "chain.car", 1, 4)
-    done = await trio.run_process(
-        [sys.executable, "-c", program], cwd=tmp_path, capture_stdout=True
-    )
-    assert done.stdout.decode() == FENCED[-1][1]
+    done = await trio.run_process([sys.executable, program], cwd=tmp_path, capture_stdout=True)
+    assert done.stdout.decode() == PRINTED
 
 
 async def test_the_tables_have_a_row_for_every_field(world: World) -> None:
@@ -126,7 +138,7 @@ def test_actions_and_parts_of_the_state_are_those_of_the_code() -> None:
     sys.path.insert(0, str(Path(__file__).parents[2] / "scripts"))
     try:
         script = import_module("formats")
-        assert script.written(PAGE) == PAGE, "run scripts/formats.py"
+        assert script.reference(PAGE) == REFERENCE, "run scripts/formats.py"
         assert script.state(PAGE) == script.STATE.read_text(), "run scripts/formats.py"
     finally:
         sys.path.pop(0)
@@ -154,7 +166,7 @@ def fixed_lengths(kind: type[Record]) -> Iterator[tuple[str, int]]:
 
 
 def test_byte_strings_have_these_lengths() -> None:
-    (table,) = re.findall(r"^\| bytes \| fields \|\n(.*?)\n\n", PAGE, re.M | re.S)
+    (table,) = re.findall(r"^\| bytes \| fields \|\n(.*?)\n\n", REFERENCE, re.M | re.S)
     told = {
         (field, kind, int(length))
         for length, row in re.findall(r"^\| (\d+)[^|]* \| (.*) \|$", table, re.M)
