@@ -3,6 +3,11 @@
 In one process these are direct calls; between two they cross a `node.ipc.channel`. So a plain
 method returns nothing, and nobody changes an argument or a result afterwards. No vote and no report
 waits for a method of execution.
+
+A client's envelope crosses with the result of its check against the state, and comes back verified
+and opened, in its final block. One from another validator crosses only then, because the agreement
+has a copy of each account's owner and sequence. The journal is a file of its own because SQLite has
+one writer for each file: in the index, a vote would wait while a block is recorded.
 """
 
 from collections.abc import Awaitable, Callable, Sequence

@@ -12,7 +12,8 @@ service  its part of a node
 client   its namespace in the SDK
 cli      its commands
 
-Proven states also run without any node, so `states` has further ones, which the core does not load.
+Proven states also run without any node, so `states` has further ones, which the core does not load:
+`settlement` has its contracts, `holder` the trader's side, and `operator` the standalone operator.
 docs/architecture.md walks through adding a feature.
 """
 
