@@ -20,7 +20,6 @@ from outcry.consensus.participation import (
     Standing,
     Tally,
     first_standing,
-    fixed,
     genesis_powers,
 )
 from outcry.primitives.validator_set import Member, ValidatorSet
@@ -32,12 +31,6 @@ SEATS = 32
 DAYS_MAX = 60  # until an outsider has two thirds
 EPOCH_MS = 3_600_000
 EPOCHS_IN_DAY = 24
-
-
-def logarithms() -> str:
-    """The numbers behind ln and exp, four a line."""
-    lines = [fixed.LOGARITHMS[start : start + 4] for start in range(0, len(fixed.LOGARITHMS), 4)]
-    return "\n".join(["```", *(", ".join(map(str, line)) for line in lines), "```"])
 
 
 # ---- how long it takes ------------------------------------------------------------------------
@@ -109,7 +102,6 @@ def _takeover(count: int) -> list[int]:
 
 
 TABLES = {
-    "logarithms": logarithms,
     "takeovers": takeovers,
 }
 

@@ -4,7 +4,7 @@
     election = elect(rules, in_force, judgement.standings, candidates, epoch=in_force.epoch + 1)
     election.set.powers(), election.reasons[operator]
 
-Everything is pure and in integers; docs/internals/participation.md derives it. Stakes are numbers
+Everything is pure and in integers; docs/internals/participation.md outlines it. Stakes are numbers
 here and operators ids: where the money is, who signs and what was in the blocks is the caller's.
 """
 

@@ -8,6 +8,8 @@ shifts (Briggs' method): a number below one is multiplied by factors 1 + 2**-k u
 within 2**-30, and the logarithms of the factors are added up; the other way round for `exp`. What
 is left is so small that its first-order term does. A shift drops less than one part, thirty of
 them are far below `ERROR_PARTS_MAX`.
+
+Two machines that disagreed in a last digit would disagree about a set, so there are no floats.
 """
 
 from outcry.consensus.participation.records import SCORE_ONE

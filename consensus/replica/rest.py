@@ -4,6 +4,13 @@ Source: docs/internals/consensus.md, Rest.
 
 A rest only delays timers, so safety does not depend on it. Each validator decides by itself. One
 that expects a block says so before it gives up the round, and all others wake.
+
+A validator is awake for `Timing.awake_rounds` after an envelope, an observation of the vault, an
+epoch's beginning, a new connection, a price that has moved, or a client's wish. It is also awake
+while an envelope that it has reported has no place, and whenever execution has something due.
+
+Wake messages are unsigned, and each validator that wakes sends one, so nobody can wake all but the
+leader. Anybody can keep a network awake, which costs two empty blocks a second.
 """
 
 from outcry.consensus.effects import Broadcast, Effect, Kind

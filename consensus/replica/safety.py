@@ -5,6 +5,11 @@ Source: docs/internals/consensus.md, The rules.
 An honest validator signs at most one vote or timeout per round, never votes for a block that
 could conflict with one that may be final, and never claims in a timeout less than it has seen.
 All of it is durable before a signature leaves, so a restart changes nothing.
+
+A second kind of message, like Aptos' order votes, could make a block final one trip sooner. With
+five validators 25 ms apart on two cores, a prototype saved 7% of the latency on average, and a lone
+order cost a third more processor time. Safety would also depend on a lock that a restored journal
+may lack, and a false message could not be proved. So there is none.
 """
 
 from outcry.consensus.block import Block

@@ -1,4 +1,15 @@
-"""Load a validator on a small disk, and kill its processes: see docs/internals/soak.md."""
+"""Load a validator on a small disk, and kill its processes: see docs/internals/soak.md.
+
+The load lasts up to 20 minutes longer if it has not filled the disk three times. The disk has to
+hold what a node always keeps, which grows with the rate. A short run takes only the public steps,
+and does not judge the curves. The exit code is 0 if the test has passed, 1 if it has failed, and 2
+if this machine cannot run it. Ctrl-C ends all processes, and plots the samples so far.
+
+The load has no liquidations, disputes, moderation, calls, new tokens, new validators, outcome
+markets, or swaps in outside pools. The disk is a tmpfs, which flushes at once, so the latency is
+not that of a real disk. A node's storage limits are scaled to it; to test the usual ones, give
+--disk-mb 3000 and enough --minutes.
+"""
 
 import argparse
 import math

@@ -1,4 +1,8 @@
-"""What has to hold at the end of a soak test."""
+"""What has to hold at the end of a soak test.
+
+A node remembers the ids of executed envelopes for many heights, so its memory grows during most of
+the first hour. That is why the curves are judged only in the second half of a run.
+"""
 
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence

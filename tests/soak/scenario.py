@@ -1,4 +1,10 @@
-"""One soak test, inside its namespaces: `python -m tests.soak.scenario FOLDER`."""
+"""One soak test, inside its namespaces: `python -m tests.soak.scenario FOLDER`.
+
+Beside the orders, a devnet's bots trade in the spot, perpetual and proven markets, subscribers
+follow the trades, and three customers repeat their `steps`. After a tenth of the run, and again
+after nine tenths, each process of the validator is killed, one at a time. An archive follows the
+validator, and has to hold every order and every trade at the end.
+"""
 
 import os
 import sys

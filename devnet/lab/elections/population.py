@@ -1,4 +1,9 @@
-"""The simulated operators: who they are, whom they approve, and when they come and go."""
+"""The simulated operators: who they are, whom they approve, and when they come and go.
+
+Five founders begin, and each validator stakes 1,000 XOM. In a run, a quarter of them are replaced,
+and eight voters have an outage. Operators choose again about every 90 days, and all at once halfway
+through.
+"""
 
 from dataclasses import dataclass
 from enum import StrEnum
@@ -21,7 +26,18 @@ VOTES, VOTES_MISSED_MAX = 1_000, 20  # of a voter in an epoch
 
 
 class Profile(StrEnum):
-    """How a validator behaves; docs/internals/elections.md describes each profile."""
+    """How a validator behaves.
+
+    DILIGENT        answers each check, and approves 15 of the candidates and founders
+    CANDIDATE       also stands for a seat
+    CARTEL          approves 2, 6 or 16 of its own, and chooses others twelve times
+    WHOLE, SPLIT    the same sum and the same ballot, in one validator or in many
+    NO_BALLOT       casts no ballot
+    SELFISH         approves nobody else
+    LAZY            answers half of its checks
+    COPYING, LATE   sends another attester's answer, or its own after the deadline
+    SNAPSHOT        computes its answer from the state just after the check's block
+    """
 
     FOUNDER = "founders"
     CANDIDATE = "candidates"

@@ -1,4 +1,10 @@
-"""The positions of an epoch's validators in the tree along which blocks are pushed."""
+"""The positions of an epoch's validators in the tree along which blocks are pushed.
+
+The order is drawn, because sorting by stake would sell the whole first level to anybody who stakes
+slightly more than the others. Attesters are leaves if they have no address, are jailed, or are
+leaving. A gateway first asks the voters whose address records name it, and then the other voters,
+or in a large network the attesters of the last levels.
+"""
 
 from collections.abc import Iterable, Sequence
 from hashlib import sha256

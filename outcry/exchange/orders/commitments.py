@@ -22,6 +22,11 @@ back.
 
 The state root binds what waits: the history holds the ids of all transactions, which name every
 byte of them, and how each commitment ended.
+
+Cancellations wait, too, because they would be a free way to withdraw an order that a revealed one
+would match. Withholding an order moves no more lots of others than it has, but can move the price:
+nine lots bid at 105 and nine offered at 95 trade at 100, and with one more lot bid at 105 they
+trade at 105. So `bond_units` should suit the usual volume and price range of an auction.
 """
 
 from collections import Counter

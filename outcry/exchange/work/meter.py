@@ -8,6 +8,11 @@
 Each event is one unit, so a loop that emits events needs no other counting. Any other loop adds
 the size of the state that it covers, and never what it has really done: a node that was restored
 from a snapshot has other caches, and has to count the same.
+
+Some work counts for the block's budget, but for nobody's allowance: hashing the account of a maker
+with many keys or tokens, finding the stop orders that a price has reached, and adding a new token
+to all accounts. A resting order pays for the trade that completes it, so tiny orders cannot
+overdraw a taker.
 """
 
 from __future__ import annotations

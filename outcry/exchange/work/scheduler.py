@@ -8,6 +8,9 @@
 An envelope is accepted, and its nonce is used, in the block that gives it its place. Only its
 actions may have to wait. No envelope waits because of who sent it, so nobody can choose a later
 place. An owner who runs into a limit has its envelope refused, and loses a bond if that was sealed.
+
+An envelope with nothing but a valid reveal is neither carried over nor charged, because a delay
+would cost its bonds. While the feature `allowances` is paused, only the budget of a block applies.
 """
 
 from collections.abc import Iterable, Mapping, Sequence

@@ -7,6 +7,10 @@ One unit of work is about one look at a choice of a ballot. All arithmetic is in
 
 Source: Brill, Freeman, Janson and Lackner, "Phragmén's voting methods and justified
 representation" (2017); docs/internals/elections.md.
+
+Sitting winners need an advantage, and not only the ties: attesters reach a perfect score more
+easily than voters. It goes by the last count and not by the seats, which follow an epoch later in a
+large network; otherwise even and odd epochs would each keep their own winners.
 """
 
 from collections import defaultdict

@@ -1,12 +1,11 @@
 """The tables of docs/internals/participation.md are what the code computes today."""
 
 import importlib.util
-import re
 from pathlib import Path
 
 import pytest
 
-from outcry.consensus.participation import DUTY_WEIGHTS, fixed
+from outcry.consensus.participation import DUTY_WEIGHTS
 
 ROOT = Path(__file__).resolve().parent.parent.parent.parent
 
@@ -33,14 +32,11 @@ def test_a_stale_table_is_noticed_and_written_anew(script):
 
 
 def test_a_page_without_a_place_for_a_table_is_an_error(script):
-    with pytest.raises(ValueError, match="no place for the table logarithms"):
+    with pytest.raises(ValueError, match="no place for the table takeovers"):
         script.page_with_tables("nothing")
 
 
-def test_the_page_prints_every_logarithm_and_every_duty(script):
+def test_the_page_prints_every_duty(script):
     text = script.PAGE.read_text()
-    _, _, rest = text.partition("<!-- logarithms: ")
-    block, _, _ = rest.partition("<!-- /logarithms -->")
-    assert tuple(map(int, re.findall(r"\b\d+\b", block))) == fixed.LOGARITHMS
     for name, weight in DUTY_WEIGHTS.items():
         assert f"| {name} | {weight} |" in text

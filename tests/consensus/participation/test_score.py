@@ -26,7 +26,7 @@ duties = st.dictionaries(st.sampled_from(list(DUTY_WEIGHTS)), tallies)
 
 
 def true_quality(done):
-    """The formula of docs/internals/participation.md, in fifty digits."""
+    """The formula of `quality`, in fifty digits."""
     with localcontext(prec=50):
         total = weights = Decimal(0)
         for name, tally in done.items():

@@ -3,6 +3,10 @@
 Delegated units stay reserved in their owner's wallet, so rollup blocks and the emergency exit have
 them like any other balance. Pay and slashes reach a wallet when its delegation is *settled*: at its
 owner's actions, after a slash, and otherwise in turn, a bounded number in each epoch and block.
+
+The emergency exit lacks rewards that were not settled yet. Otherwise each epoch would change the
+leaves of all delegators on the chain. A slash reaches the exit with the first full rollup block
+after its settlement.
 """
 
 from collections import Counter, OrderedDict, deque
