@@ -20,6 +20,13 @@ message ends so long after it was read, and after 30 days if nobody reads it.
 
 `docs/trading/private-rooms.md` says what is promised, and to whom. Only programs that import this
 package load vodozemac, the library of Olm and Megolm.
+
+Lasting messages are encrypted once for all members with Megolm, whose keys travel over Olm. To
+encrypt each for every device would be safer, but a large group would need up to 26 messages instead
+of one. Disappearing messages do go over Olm, because a Megolm key also opens later messages. MLS
+(RFC 9420) is not used, since it needs a server that orders the changes of membership. Messages are
+padded to one of four sizes, and carry a proof of work instead of an account's signature. Each names
+the newest ones that its author had seen, so a withheld one is noticed.
 """
 
 from outcry.chat.bodies import Attach as Attach

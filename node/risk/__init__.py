@@ -4,7 +4,7 @@
     found = assess(index, PriceSources.of(exchange), holder, reference=1)
 
 Balances, flows and prices all follow from the blocks, so every node comes to the same figures.
-docs/trading/risk.md has the formulas. This is reporting, and never part of the state. Present
+`measures` has the formulas. This is reporting, and never part of the state. Present
 holdings and prices are exact; the past is computed in floats.
 """
 

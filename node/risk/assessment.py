@@ -1,4 +1,10 @@
-"""One account: its value, where that lies, and the measures of its risk."""
+"""One account: its value, where that lies, and the measures of its risk.
+
+Deposits, withdrawals, transfers, stakes, validators' earnings and moves of margin are flows, while
+fees and lost bonds lower the return. A token's inflow is the highest net amount that had come in at
+any time of the day, so money that leaves and returns counts once. On a day without trades the last
+price stays, and before its first trade a token has the price of that trade.
+"""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,11 @@
 """Value at risk, Sharpe ratio, maximum drawdown: pure functions of daily figures.
 
-A measure that too little is known for has no figure and a reason. The formulas are
-those of docs/trading/risk.md, with their sources.
+A measure that too little is known for has no figure and a reason. The sources of the formulas are:
+
+    daily return      https://spauldinggrp.com/a-case-for-a-mixed-cash-flow-treatment-policy/
+    value at risk     historical simulation; banks must use a year, http://ifci.ch/138530.htm
+    Sharpe ratio      Sharpe 1994, https://doi.org/10.3905/jpm.1994.409501
+    maximum drawdown  https://uk.mathworks.com/help/finance/maxdrawdown.html
 """
 
 from collections.abc import Sequence

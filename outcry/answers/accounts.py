@@ -211,7 +211,7 @@ class RiskView(msgspec.Struct, frozen=True):
     stakes. `in_orders` is the part that orders reserve, and `exposure` the part that is not in the
     reference token. `value_at_risk` is the part of the value that one day in twenty costs or more,
     `maximum_drawdown` the deepest fall below an earlier peak, and `sharpe_ratio` that of a year.
-    docs/trading/risk.md has the formulas.
+    docs/trading/risk.md explains them.
     """
 
     address: Hex20
@@ -241,7 +241,13 @@ class ValueHistory(msgspec.Struct, frozen=True):
 
     `points` are at the beginnings of intervals, oldest first, at the reference prices of their
     time. The last is the total of the holdings after the block at `height`. A point that the node
-    cannot tell is left out: docs/trading/risk.md says which.
+    cannot tell is left out.
+
+    Those are the points between the beginning of a day and its last deposit, withdrawal or
+    transfer, and those before the oldest block that the node keeps or the owner's newest 10,000
+    trades and entries. Earlier points leave out escrows, money in transit and stakes that were
+    released since. In them, a liquidity position counts with the tokens that it holds now or has
+    paid out since, and outcome contracts count at the owner's latest fill.
     """
 
     owner: Hex20

@@ -37,8 +37,14 @@ class MessageView(msgspec.Struct, frozen=True, omit_defaults=True):
 
     `signed` are the bytes that the key has signed; they include the messages that this one follows,
     so a client can check everything without trusting the node. From `until_ms` on, the message is
-    not shown any more. `type` says what kind of message it is, and docs/trading/chat.md describes
-    the fields that belong to it.
+    not shown any more. If several messages change the same thing, the newest counts.
+
+    The `type` is one of these: `say` has a `text`, and the message that it `answers`; `edit` has a
+    new `text` for the author's message `target`; `retract` deletes the author's `target`; `react`
+    adds a `sign` to it; and `share` shows the author's order in `transaction`, with a `text`.
+    Moderators send `pin` with `target` and `pinned`; `hide` with `target`, `hidden` and `reason`;
+    and `ban`, which hides the account `banned` until `banned_until_ms`, or ends that with 0. Nodes
+    do not store `typing`, nor `seen`, which says that the author has read up to `target`.
     """
 
     cid: Cid

@@ -26,7 +26,7 @@ LedgerCategory = Literal[
     "unrealised",
     "unrecorded",
 ]
-"""How tax programs treat an entry; see docs/trading/taxes.md."""
+"""How tax programs treat an entry; `outcry.client.ledger.formats` has their words for it."""
 
 _DECIMAL: Final = r"[0-9]{1,80}(\.[0-9]{1,140})?"
 _Amount = Annotated[str, msgspec.Meta(pattern=f"^({_DECIMAL})?$"), ALWAYS]
@@ -44,6 +44,41 @@ class LedgerEntry(msgspec.Struct, frozen=True):
 
     `account` is the number of an account, or a place such as `pool`. If the entry has `received`,
     the fee is taken from that amount; otherwise `sent` includes it.
+
+    The `type` says what happened, and `reference` names the trade, the other account, the
+    transaction on the chain, or the position, purchase or swap. In accounts it is `trade`, `private
+    trade` (an offer), `deposit`, `withdrawal`, `payment sent`, `payment received`, or `transfer in`
+    and `transfer out` between the owner's places. Shares of fees are `fee returned`, `referral
+    reward` and `fee income`; bonds are `bond lost` and `bond received`; services are `service fee`
+    and `service income`. Staking has `stake bonded`, `stake unbonded`, `stake released`, `stake
+    slashed`, `validator reward`, `stake delegated`, `delegation released`, `delegation slashed` and
+    `delegation reward`. After the network's end come `emergency exit`, and `refund` for a deposit
+    that was not final. An `outside swap` is cancelled out by two transfers, because tokens on the
+    chain are not holdings.
+
+    The proven ledger adds `cancellation fee`, and its types begin with `pending` until they are
+    final. Futures have `realised profit` and `realised loss` without the `futures fee`, `funding
+    received`, `funding paid`, `collateral sale` (a real sale), `debt cancelled`, and `shared loss`
+    for a part of another's debt. Outcome markets have `outcome purchase`, which realises nothing,
+    `outcome profit` and `outcome loss` against the average cost, `outcome fee` and `outcome opening
+    fee`.
+
+    Pools have the internal moves `liquidity added` and `liquidity removed`, and `position result`:
+    what came out, less what was paid for it. Their earnings are `liquidity fees`, `liquidity
+    reward` and `cover received`, and `pool price move` is a new position's trade of less than a
+    lot. Sponsors have `reward funded`, `reward returned`, `cover funded` and `cover returned`;
+    tickets of funds have `fund shares bought` and `ticket fee`.
+
+    The marketplace has `shop purchase`, `shop refund`, `shop sale` with the commission as its fee,
+    `arbiter fee`, `appeal deposit`, `appeal deposit returned`, and `paid to itself`, which offsets
+    a lost bond that went to its own account. The fee of a `cross-chain deposit` or `cross-chain
+    withdrawal` is what the solver kept, if the owner's device can tell; an undone swap has no
+    entry.
+
+    Public entries about notes are `shielding`, `unshielding`, `carrier fee` (a relayer's earnings),
+    `pledge purchase` (of seized collateral) and `liquidation reward`. The owner's device adds
+    `private payment sent`, `private payment received`, `private fee`, `shares bought`, `shares
+    redeemed`, `shares received`, `borrowed`, `repaid` with its interest, and `collateral seized`.
     """
 
     time_ms: Number

@@ -1,13 +1,27 @@
-"""The example in docs/trading/risk.md comes out as it is printed."""
+"""A worked example of an account's returns and measures of risk."""
 
 import re
-from pathlib import Path
 
 from outcry.node.risk import Assessment, Holder, PriceSources, assess
 from outcry.storage import DAY_MS
 from tests.node.api.api_world import Trader, World, buy, open_world, sell, withdraw
 
-PAGE = Path(__file__).parents[2] / "docs" / "trading" / "risk.md"
+# The worst of the 20 days is the tenth, when BTC falls by 3.64%: that is 3.09% of the value with
+# today's exposure. The deepest fall is from 103 to 98, when Alice holds only BTC.
+EXAMPLE = """\
+BTC-USD trades at 100 103 101 98 102 106 104 107 110 106 103 105 109 112 108 111 107 \
+109 113 110 114 112
+alice deposits 10 BTC on day 1
+alice deposits 500 USD on day 8
+alice withdraws 300 USD on day 15
+-> return of day 1: (1000 + 0) / (0 + 1000) - 1 = 0.00%
+-> return of day 8: (1570 + 0) / (1040 + 500) - 1 = 1.95%
+-> return of day 15: (1280 + 300) / (1620 + 0) - 1 = -2.47%
+-> worth 1320 USD, 1120 of it exposed
+-> value at risk 3.09% or 40.73 USD, from 20 days
+-> Sharpe ratio 4.23, from 21 days
+-> maximum drawdown 4.85%, from 22 days
+"""
 FLOW = re.compile(r"alice (deposits|withdraws) (\d+) (BTC|USD) on day (\d+)")
 TOKENS = {"USD": (0, 10**6), "BTC": (1, 10**8)}  # id, and units of one
 BLOCK_MS = 4 * 3_600_000
@@ -15,9 +29,7 @@ BLOCK_MS = 4 * 3_600_000
 
 async def test_the_example_comes_out_as_printed(tmp_path, monkeypatch):
     monkeypatch.setattr("tests.node.api.api_world.BLOCK_MS", BLOCK_MS)
-    fenced = re.findall(r"^```(\w*)\n(.+?)^```$", PAGE.read_text(), re.M | re.S)
-    (example,) = [text for language, text in fenced if not language]
-    trades, *lines = example.splitlines()
+    trades, *lines = EXAMPLE.splitlines()
     flows = [found.groups() for found in map(FLOW.fullmatch, lines) if found]
     async with open_world(tmp_path, staked=False) as world:
         found = await carried_out(world, [int(price) for price in trades.split()[3:]], flows)
@@ -52,7 +64,7 @@ async def carried_out(world: World, prices: list[int], flows: list[tuple[str, ..
 
 
 def told(found: Assessment) -> list[str]:
-    """What the page says of it."""
+    """The example's lines for an assessment."""
     usd = TOKENS["USD"][1]
     lines = [
         f"-> return of day {number}: ({day.closing / usd:.0f} + {day.outflow / usd:.0f}) / "

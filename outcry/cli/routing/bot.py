@@ -50,6 +50,10 @@ def bot(
 
     It runs until Ctrl-C or its loss limit, and then cancels its own orders. Its position and loss
     are kept under the file's name, beside the wallet.
+
+    A dry run prints the orders that it would send now, and simulates no fills. With --json, each
+    line has a time and an event: started, status, stopped, order, opportunity, traded, missed (a
+    swap has not traded), waiting, resumed, or unfinished (it could not cancel or hedge).
     """
     from outcry.cli.running import run
     from outcry.routing.bots.settings import load_bot

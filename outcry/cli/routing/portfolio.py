@@ -27,6 +27,10 @@ def rebalance(
 
     Your money on Outcry and on the chain counts as one portfolio. If an earlier run has left a swap
     open, that one is finished first.
+
+    Only the main address and the free balance on Outcry pay. A swap is left out if it breaks your
+    limits, needs a Safe, or if its gas costs over 2% of it; if a weight then stays beyond the
+    threshold, the command ends with E964.
     """
     from outcry.cli.routing.portfolio_rounds import keep_weights
     from outcry.cli.running import run

@@ -18,6 +18,10 @@ leases leave the free ones their half of the room.
 
 Another feature can `hold` a file for as long as it needs it. That feature limits the number of such
 files and charges for them, and they have as much room again as all others.
+
+A lease guarantees that a file is available, not that its copies are separate: proving that would
+cost more than the storage. Files are not copied to all validators, because that costs space, and a
+file may be illegal in some of their countries.
 """
 
 from bisect import bisect

@@ -21,9 +21,19 @@ Span = Annotated[int, Meta(ge=1, le=100_000)]
 class BotSettings(
     msgspec.Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, tag_field="strategy"
 ):
-    """The settings of all strategies. `start_price` counts until the market has one.
+    """The settings of all strategies, of which `strategy` names one by its tag.
 
-    `buy_price_max` and `sell_price_min` take the place of the limits around a signed price.
+    market          a spot market
+    size            the largest order
+    position_max    the most that the bot has bought or sold on Outcry, on balance
+    loss_max        the loss at which it ends: with fees and gas, and its position at the price
+    interval_s      the time between two rounds
+    start_price     stands for the last trade until there is one
+    buy_price_max   takes the place of the limit above a signed price
+    sell_price_min  takes the place of the limit below it
+
+    The price is the middle of the book without the bot's orders. If the spread is over 2%, it is
+    the price within the spread that is nearest to the last trade.
     """
 
     market: str
@@ -37,14 +47,23 @@ class BotSettings(
 
 
 class MakerSettings(BotSettings, frozen=True, tag="market-making"):
-    """A bid and an ask. At the position limit both have moved by `skew_percent`."""
+    """A post-only bid and ask, `spread_percent` apart.
+
+    At the position limit both have fallen by `skew_percent`, or risen if the position is short.
+    """
 
     spread_percent: Percentage = 0.4
     skew_percent: Percentage = 0.2
 
 
 class TrendSettings(BotSettings, frozen=True, tag="trend"):
-    """The crossover of two exponential moving averages, over `fast` and `slow` rounds."""
+    """The crossover of two exponential moving averages, over `fast` and `slow` rounds.
+
+    The bot buys up to its limit while the fast one is above the slow one, and sells that again
+    while it is below. It holds if they are closer than `threshold_percent`. No order is further
+    than `slippage_percent` from the price. With `short`, it also sells tokens that the account had
+    before.
+    """
 
     fast: Span = 10
     slow: Span = 40
@@ -58,7 +77,11 @@ class TrendSettings(BotSettings, frozen=True, tag="trend"):
 
 
 class ArbitrageSettings(BotSettings, frozen=True, tag="arbitrage"):
-    """Opposite trades on Outcry and on the chain that gain `profit_percent` after all costs."""
+    """Opposite trades on Outcry and on the chain that gain `profit_percent` after all costs.
+
+    `slippage_percent` is that of a hedge. Until a position is hedged, the bot begins nothing new.
+    If a swap fails for a lasting reason, it trades back on Outcry and stops with E963.
+    """
 
     profit_percent: Percentage = 0.1
     slippage_percent: Percentage = 0.5

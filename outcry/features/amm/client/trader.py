@@ -88,6 +88,10 @@ class AmmTrader(AmmViewer, TraderNamespace):
         """Execute actions atomically, so that either all of them succeed or none does.
 
         `borrow` maps tokens to flash loan amounts, which are repaid at the end of the envelope.
+
+        Besides resting orders and cancellations, a group can hold conversions, fill-or-kill spot
+        orders, transfers, payments, and the opening, collecting or ending of liquidity positions.
+        If an action trades or changes liquidity in a market, no other can name that market (E242).
         """
         loans = [FlashLoan(*self._units(*loan)) for loan in (borrow or {}).items()]
         return await self._client.batch([Together(), *loans, *actions])

@@ -2,6 +2,9 @@
 
 A market asks for the claim when an action comes in. An order that it has accepted goes on after the
 claim's end, also one that waits for a price or a time: a stop-loss must not fail in silence.
+
+In a market, orders, offers, conversions, new liquidity, rewards and cover need the claim, while
+cancelling and taking money out do not. In a room, only writing does, and moderators are exempt.
 """
 
 from dataclasses import replace

@@ -1,4 +1,9 @@
-"""A showing of a credential, and what validators' reports on it add up to."""
+"""A showing of a credential, and what validators' reports on it add up to.
+
+It is accepted if more than two thirds of the power find the proof valid. It is refused if a third
+find it invalid, or cannot fetch it. All claims of a month end together, so that the expiry
+identifies nobody.
+"""
 
 from collections.abc import Mapping
 from typing import Self

@@ -1,4 +1,8 @@
-"""The service by which a voter reads the sources of pending feeds, and reports their values."""
+"""The service by which a voter reads the sources of pending feeds, and reports their values.
+
+A voter withdraws its report if the source takes the value back. If the source only fails, the last
+value stands; but JSON with status 200 and nothing at the pointer counts as taken back.
+"""
 
 from collections import defaultdict
 from collections.abc import Iterator

@@ -3,6 +3,10 @@
 A feed is read at its time, then a few times for corrections, and a last time shortly before its
 deadline. The last reads are planned backwards from the deadlines. So they fit the source's limit,
 and voters with the same limit make each of them at the same moment.
+
+A last read is repeated if it fails or loses a value. Other missing values are not read again,
+because postponed matches would use up the source's limit. If that limit has no room for all last
+reads, feeds that were never read give way, and are extended.
 """
 
 from collections.abc import Mapping, Sequence

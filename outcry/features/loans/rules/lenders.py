@@ -7,6 +7,10 @@ Every rounding favours those who stay. The first dollar buys shares for nobody, 
 is never small enough for rounding to raise the price of a share.
 
 All debts and the claim together fit in an amount: interest and new loans end before they would not.
+
+Interest is added each minute. A repayment also pays for the present minute at the highest rate, so
+that no loan is free. The sum of all collateral is not published, because in a quiet hour its change
+would be one borrower's amount.
 """
 
 from typing import Final

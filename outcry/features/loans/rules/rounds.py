@@ -9,6 +9,10 @@ and there is at most one liquidation for each loan.
 
 A ceiling overstates collateral, so a position that holds some loses less than is due. Lest its
 owner gain at the lenders' cost, the penalty must cover that, or the position must lose everything.
+
+Validators take turns as the liquidator, with the largest debts first; if one does nothing for 3
+seconds, the next takes over. A round that an owner's change has overtaken is refused at no cost,
+and proposed again for its other positions, without new ones. A wrong proof costs a bond.
 """
 
 from typing import Final

@@ -7,6 +7,9 @@
 
 A payment adds to one sum of the contract, and costs nothing per position: values count what is due.
 Positions are settled in turns, so that their accounts' histories show it.
+
+With the mean premium P, in which a missing sample counts as 0, the rate is P + clamp(0.01% - P,
+±0.05%). Only orders that could trade count for a sample.
 """
 
 from collections.abc import Iterator

@@ -5,6 +5,11 @@
 Queues, cancellations and all that waits outside the book are those of spot markets. But an order
 reserves nothing: it needs free margin when it comes, and again when it trades. No token is
 delivered; positions change.
+
+A bid above the band around the mark, or an ask below it, cannot rest, except during a halt. A
+reduce-only order is cut to its position, and ends with it. An account below its maintenance margin
+can close only at prices that leave it no weaker. If a post-only order first crosses an order that
+its account cannot afford, that one is cancelled.
 """
 
 from collections.abc import Callable, Collection, Sequence

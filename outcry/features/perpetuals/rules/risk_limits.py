@@ -8,6 +8,15 @@
 The limits count the whole market, so more accounts get no more than one. The threshold alone would
 not be enough, because a slow move of the price can use up the gap margin before a gap comes.
 docs/trading/perpetuals.md states the bounds that follow.
+
+Resting orders use up neither limit, so each trade is checked when it happens. At the cap the newer
+order ends, unless the older one bids above the mark or asks below it. Closing, liquidations and
+deleveraging go on above both limits. Neither removing margin nor closing at a poor price takes an
+account below its gap margin.
+
+A hedged trader can occupy the limits. Filling the threshold leaves others a leverage of 10. Filling
+the cap takes about a fifth of it as margin and 0.2% in fees; others can then open positions only
+against those who close, until the fund grows.
 """
 
 from typing import Final, NamedTuple

@@ -6,6 +6,9 @@
 
 A thin market is how other exchanges lost their insurance. So those that do not follow from the
 genesis take a resolution of four fifths of the power, and get the stricter margin.
+
+The margin is the first token that is called USD, USDC, USDT or DAI; without one there are no
+perpetual markets. If it has too few decimals for a tick, lots are larger.
 """
 
 from dataclasses import dataclass, replace

@@ -102,7 +102,7 @@ class BackstopView:
 
 @dataclass(frozen=True, slots=True)
 class MarginView:
-    """The margin of an account; docs/trading/perpetuals.md has the formulas.
+    """The margin of an account; `margin` and `requirements` have the formulas.
 
     isolated  the one market of an isolated subaccount, else None
     health    healthy, warning (near its liquidation), liquidating, or waiting (for a good price,

@@ -32,7 +32,12 @@ Seconds = Annotated[int, msgspec.Meta(ge=1, le=7 * 86_400)]
 
 
 class ChainlinkFeed(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """An asset's entry under `[oracle.chainlink]`; see docs/feeds/chain-prices.md."""
+    """An asset's entry under `[oracle.chainlink]`; see docs/feeds/chain-prices.md.
+
+    address      the feed's proxy
+    heartbeat_s  the longest time between its updates
+    quote        the asset in which it states the price
+    """
 
     address: Address
     heartbeat_s: Seconds
@@ -40,7 +45,16 @@ class ChainlinkFeed(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class UniswapPool(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """An asset's entry under `[oracle.uniswap]`: a pool of its `token` and the `quote`."""
+    """An asset's entry under `[oracle.uniswap]`: a pool of its `token` and the `quote`.
+
+    address        the pool
+    token          the asset's contract; a wrapped token counts as the asset
+    quote          the pool's other token
+    window_s       the time over which price and liquidity are averaged
+    depth_usd      the least purchase that raises its price by 2%, at its harmonic mean liquidity
+    deviation_ppm  how far the present price may be from the mean
+    idle_s         the greatest age of its newest observation
+    """
 
     address: Address
     token: Address

@@ -1,4 +1,10 @@
-"""Any EVM chain as the other chain of a swap, with its coin and ERC-20 tokens."""
+"""Any EVM chain as the other chain of a swap, with its coin and ERC-20 tokens.
+
+A receiver that refuses the coin, or that a token has frozen, is refused before the lock. That check
+simulates a transfer of a wei or of no tokens, so it misses rules that depend on the amount. The
+data fees of the OP Stack and of Arbitrum are included, and their unused margin stays at the joint
+address. A chain with other surcharges refuses to sweep the coin.
+"""
 
 from collections.abc import Awaitable, Callable, Sequence
 from typing import NamedTuple

@@ -1,4 +1,11 @@
-"""The settings of built-in chains. docs/trading/chains.md names their sources."""
+"""The settings of built-in chains.
+
+The times are the upper ends of Circle's averages, and the addresses are from two providers' lists:
+
+    https://developers.circle.com/cctp/v1/required-block-confirmations
+    https://docs.gelato.cloud/1Balance/USDC-Addresess
+    https://docs.coinflow.cash/guides/payouts/usdc-token-addresses
+"""
 
 from typing import Any, Final
 

@@ -43,12 +43,26 @@ T = TypeVar("T")
 
 
 class _AssetTable(msgspec.Struct, forbid_unknown_fields=True):
+    """An asset in `chains.toml`. For the coin or a built-in token, give only what you change.
+
+    `token` is its symbol in the exchange, if that differs. The chain must confirm its `decimals`.
+    """
+
     address: str
     decimals: Annotated[int, Meta(ge=0, le=30)]
     token: str = ""
 
 
 class _ChainTable(msgspec.Struct, forbid_unknown_fields=True):
+    """A chain in `chains.toml`.
+
+    endpoints      URLs on different hosts. Two must answer, and the lowest balance counts
+    id             an EVM chain's number, or a CAIP-2 id; a built-in one brings its settings
+    coin           the symbol of the coin; by default ETH or SOL
+    finality_s     the usual time until a payment is final; an estimate that makes none count
+    confirmations  an EVM block is final when so many have followed; by default when `finalized`
+    """
+
     endpoints: list[str] | str
     id: str | int | None = None
     coin: str = ""

@@ -1,4 +1,9 @@
-"""Checks an owner's accounts on Solana, and tells what they hold."""
+"""Checks an owner's accounts on Solana, and tells what they hold.
+
+Only tokens in their owner's associated account count, and a payment only if that account is not
+frozen and has neither a delegate nor a close authority. Token-2022 is refused, because its issuers
+may charge for transfers, block them, or take tokens back.
+"""
 
 from collections.abc import Mapping
 from typing import Literal, NamedTuple

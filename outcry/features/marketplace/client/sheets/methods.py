@@ -1,6 +1,10 @@
 """Imports listings and exports sales.
 
 An import keeps no record of its own: the seller's listings, with their handles, say what is done.
+
+An update replaces the variants, keeps what else the rows leave empty, and cannot change a listing's
+kind or token. A product whose listing has ended with sales is listed again only by a restock; it is
+recognised by the title in those sales. A listing that the node's deny list hides is not found.
 """
 
 from contextlib import nullcontext

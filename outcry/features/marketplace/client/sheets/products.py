@@ -1,6 +1,9 @@
 """The products of a CSV file, and all that is wrong with its rows. Nothing here does I/O.
 
 Rows with one handle are one product. Each of them can add a variant, pictures and a way to ship.
+
+A listing has one kind, so a product with variants of several becomes a listing for each, with
+handles such as `guide` and `guide:digital`. A shared stock is divided among its variants.
 """
 
 import re

@@ -1,4 +1,8 @@
-"""Shopify's export of products, with its old or its new column names, in our own columns."""
+"""Shopify's export of products, with its old or its new column names, in our own columns.
+
+Options become variants such as `S / Red`, and a product that needs no shipping is digital goods.
+Products that are not active and published are left out. Untracked stock is 1.
+"""
 
 from typing import Final
 

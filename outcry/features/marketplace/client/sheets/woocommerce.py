@@ -2,6 +2,10 @@
 
 A variable product has a row without a price. Its variations can be anywhere in the file, and name
 it as their parent, by its SKU or as "id:12".
+
+The handle is the SKU, or else the ID. A virtual product is a service, or digital goods if it is
+also downloadable; files are not imported. Products that are not published, grouped or external are
+left out. A sale price counts if its sale is on today, in UTC. Untracked stock is 1.
 """
 
 import re
