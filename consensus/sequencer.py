@@ -14,6 +14,9 @@ that if some honest validators are offline or cannot open it. The order is a fun
 links alone; the leader only chooses which links come. Inside a circle the keys of the batch's
 envelopes decide, too: they draw the validator whose report breaks ties, and nobody knows them
 before all this is final.
+
+The ids of sequenced envelopes take 115 to 145 bytes each, so 1.4 GB if all blocks are full. Their
+table is rebuilt now and then, which at that size takes 2 GB and nearly a second.
 """
 
 from collections import deque

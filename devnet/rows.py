@@ -2,6 +2,11 @@
 
 for row in read_rows(Path("prices.csv"), ["time_ms", "price"], numbers=["price"]):
     row.line, row.time_ms, row.cells
+
+Spreadsheets' files work too, with other separators and encodings, a title, and other usual names of
+columns. The newest line may be first. Decimal commas work if all numbers of the file agree. Times
+can be Unix times or dates, all in one form; with slashes, some line has to show which number is the
+month. Other numbers are milliseconds, or seconds in a column `time_s`.
 """
 
 from collections.abc import Iterator, Sequence

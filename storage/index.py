@@ -12,6 +12,10 @@ It consists of three parts, whose names begin alike:
 
 A block is recorded whole and durably, with one flush of its segment. The index is a copy of what
 blocks say; who loses it builds it again from peers.
+
+If `index.db` is removed, the other two are set aside. An older `index.db` is completed from the
+segments, without later pins and files. An older or missing history is indexed again, unless the
+blocks for that were pruned (E604).
 """
 
 from collections.abc import Iterable, Iterator, Sequence

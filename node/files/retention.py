@@ -10,6 +10,10 @@ of these that is left is removed, the oldest part first:
 
 A history that fails or lags holds all of this back, until part of the disk's reserve is used. Then
 the oldest blocks are discarded without it, because a full disk would stop the node.
+
+Open orders, each market's last trade, candles, hourly funding, trading keys, rooms, rollup blocks,
+withdrawals, cross-chain locks, the states of proven blocks and the certificates of validator sets
+always stay. Pins and accounts' files stay until they are removed.
 """
 
 from bisect import bisect_left

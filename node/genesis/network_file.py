@@ -137,6 +137,13 @@ class NetworkFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """The contents of a network file.
 
     docs/operations/own-network.md explains the vault's times, and `_times` has further defaults.
+
+    silence_s, deadline_s  from two epochs or 12 hours, whichever is shorter, to a year
+    window_s               from two epochs or 30 minutes, whichever is shorter, to 30 days; or 0
+    grace_s                from the window to 30 days
+    extension_s            above the window
+    tree_age_s             above the extension, and at most 13 days together with it
+    blocks_min             at most all of the chain's blocks in a window (E745)
     """
 
     name: Name

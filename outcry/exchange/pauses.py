@@ -15,6 +15,16 @@ An action that only frees reserved money goes on in all three cases, unless `REL
 A pause ends with the first block of the next version, or of the epoch after a resolution: features
 that have missed an epoch's start go on with one, and traders have time to cancel. A pause that
 operators have resolved also ends with the first epoch after its time.
+
+A pause locks the money that depends on it; docs/operations/recovery.md lists the main cases.
+
+- A perpetual market is halted at its last mark. An account with a position there opens no other,
+  and is deleveraged at that mark if another market bankrupts it. Loans treat the price as missing.
+  If nobody could add margin, all perpetual markets are paused.
+- A closed auction keeps its orders and bonds, and its time to reveal stands still.
+- No turn of a cross-chain swap ends while `crosschain` or `locks` is paused.
+- No pool quotes while `amm` or `RemoveLiquidity` is paused for everybody.
+- Free cover leaves a paused market only by a withdrawal through the vault.
 """
 
 from __future__ import annotations

@@ -17,6 +17,13 @@ same pauses whether they run compiled modules or sources. Ordinary blocks pay no
 
 The list and the search are rules of the protocol: a node that catches up has to find what the
 others found.
+
+An exit is paused in its market if it names one, and otherwise for its owner. Before a market, the
+search tries the features that work only after a block's transactions and lock no money, such as
+`fees`: a defect there would otherwise stop one market after the other. A sender keeps some choice
+if the failing action comes through the vault, is an exit that fails for more than four owners, or
+only leads to a failure in scheduled work. A defect that several markets or types of action can
+reach may cost one recovery for each.
 """
 
 from bisect import bisect_left

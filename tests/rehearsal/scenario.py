@@ -3,6 +3,26 @@
 A step is a function of the `World` that leaves all nodes running, until `kill_all_nodes`. The
 `ALARMS` then return to the image with which the `FOUNDING` ends. The first line of a step's
 docstring is shown as progress.
+
+The hosts are three founders, two newcomers behind NATs, a machine for each operator's wallet, a
+gateway behind nginx, two traders, a chain with a provider's limits, and the price sources. None has
+a route to the machine's network. All nodes keep their default settings, but for their proving keys.
+
+The rehearsal passes if trading goes on through all disturbances, `steps.verdict` holds, and the
+exits leave the vault, the fund and the proven state empty but for rounding. A thief may get no more
+than the allowance, and each holder has to get its balance less its share of that loss.
+
+It differs from a real network in these ways:
+
+- Times are shorter (`manual.Durations`). The vault has its default times, and the chain's clock is
+  moved on. `blocks_min` is 50, because the chain is too young to be measured.
+- `apt-get` is not run, and all hosts share one installation.
+- No systemd runs. Every node has the unit's system-call filter, and the gateway also its command,
+  user and credential. The rest of the unit's sandbox is missing.
+- The rehearsal starts the worker for balance tables itself, which a node does after ten minutes.
+- It has its own certificate authority, mints tokens and coins, and holds no ceremony. Proven blocks
+  are cut after 5 seconds, and have pieces of one slot.
+- There is no second chain and no later token, and links neither delay nor lose packets.
 """
 
 import os

@@ -35,7 +35,15 @@ _CLAIM_ALL = "claim_all(uint256,(address,uint256,uint256,uint256)[],uint256)"
 
 
 class Trick(Flag):
-    """What a thief does besides forging withdrawals."""
+    """What a thief does besides forging withdrawals.
+
+    WITHHELD_DATA    names a height that no attester has, and publishes nothing
+    REPLACED_TREE    states a tree of validators with only its own key
+    FORGED_BALANCES  stops the vault by an overdue request, and tries to exit with all XOM
+    FORGED_NOTES     stops it likewise, and tries to open the pool with its own commitment
+    HUGE_DEPOSIT     deposits a week before, and states that deposit as the allowance
+    SMALL_PARTS      forges 300 more withdrawals, six times the allowance in all
+    """
 
     WITHHELD_DATA = auto()
     REPLACED_TREE = auto()

@@ -2,6 +2,10 @@
 
 The agreement never waits for execution. So a node writes the value into the next set that it
 computes (`primitives.validator_set.marked_seed`), and it holds from that set's epoch on.
+
+Times that count in epochs change with it: jail, the memory of scores, leases, and the wait for an
+upgrade that is certain. The days of unbonding stay. Rollup blocks come at least as often as before,
+because the vault's deadlines cannot change.
 """
 
 from collections.abc import Iterator

@@ -6,6 +6,10 @@
 
 Proposals apply and expire only when an epoch begins. The state root binds them through the ids of
 their transactions and through their events.
+
+If two set the same parameter, the one that was accepted later wins. The notice is extended while
+traders may be unable to leave. Held withdrawals and failed blocks extend it only up to a limit,
+because a single trader could cause either; the operators' own pauses extend it without one.
 """
 
 from collections import deque

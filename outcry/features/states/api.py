@@ -11,6 +11,13 @@
     POST /v1/cancellations  StateCancellation            StateOrderView
 
 Each request can be repeated safely. A refusal is a `Refused`, as from a node.
+
+Price and size follow from the signed amounts, after the higher of the market's fees. An order meets
+at most 1,000 others, and cancels those of its own account that it would meet. An all-or-none order
+is filled in one block, or refused, as is an order that has not begun. A higher fence, or a binding
+cancellation, ends older orders even if it is then refused. A refused registered order is tried
+again after each start or rebuild. Orders can name the operator's own account as their author; the
+operator then signs the whole block as one run.
 """
 
 from typing import Annotated, Final, Literal, Self

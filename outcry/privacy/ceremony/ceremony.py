@@ -1,4 +1,8 @@
-"""A ceremony as it passes from one contributor to the next, and the steps that change it."""
+"""A ceremony as it passes from one contributor to the next, and the steps that change it.
+
+It needs no random beacon. Every step checks the statements, each contribution, and all points, the
+latter as sums with fresh random weights of 128 bits. Its `hash` covers all contributions.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager

@@ -5,6 +5,9 @@
     read(path).check(circuits)
 
 The file is replaced at once, after all work is done. So a step that is killed has changed nothing.
+
+The line is `outcry/ceremony/1`, or `outcry/states/ceremony/1` for proven states. The record, in
+canonical msgpack, has the statements' hashes, all contributions, and the points after the last one.
 """
 
 from collections.abc import Callable, Iterator, Mapping

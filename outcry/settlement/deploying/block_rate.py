@@ -1,4 +1,9 @@
-"""Measures how many blocks a chain makes in a vault's window, by the numbers that contracts see."""
+"""Measures how many blocks a chain makes in a vault's window, by the numbers that contracts see.
+
+A deployment goes by the slowest of several ranges of recent blocks. On Arbitrum it counts the
+parent chain's blocks, as contracts do there. If a chain makes blocks only on demand, a quiet spell
+can prolong a window, and any transactions help to end it.
+"""
 
 from itertools import pairwise
 from typing import NamedTuple

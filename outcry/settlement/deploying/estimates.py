@@ -1,4 +1,8 @@
-"""Gas limits for the transactions of a deployment that an endpoint cannot simply estimate."""
+"""Gas limits for the transactions of a deployment that an endpoint cannot simply estimate.
+
+With 16 tokens, the vault, its guard and its pool take about 5.6, 2.7 and 2.2 million gas under
+Osaka, whose cap is 16.8 million. Under Amsterdam they take 38, 19 and 16 million.
+"""
 
 from collections.abc import Sequence
 

@@ -1,4 +1,18 @@
-"""`outcry settlement alarms`, `confirm`, `decline`, `raise-alarm` and `submit`."""
+"""`outcry settlement alarms`, `confirm`, `decline`, `raise-alarm` and `submit`.
+
+With `--json` they print these fields:
+
+alarms       `alarms`, a list with `number`, `content`, `verdict`, `is_extended`, `is_declined`,
+             `deadline`, `alarm_stake`, `confirmed_stake`, `total_stake`, `remarks` and
+             `differences` (each with `what`, `vault` and `own`); `disputed`, the first dropped
+             number or 0; `fingerprint`
+confirm      `number`, `verdict`, `transaction`; if it was sent, also the fields of `submit`
+raise-alarm  the same
+submit       `sent`, the transactions' hashes; `refused`, the reasons by file; `disputed`
+decline      `number`, `verdict`
+
+A signed file is a transaction with `chain_id`, `to` and `data`, which any wallet can send as it is.
+"""
 
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,4 +1,15 @@
-"""`outcry solver`: run a solver, set its bond, and show its state."""
+"""`outcry solver`: run a solver, set its bond, and show its state.
+
+With `--json`, each line of `run` has `time_ms`, `event` and `text`, and these further fields:
+
+quotes                                        `count`, if it changes
+opened, refunded, hedged, unhedged, reminded  `lock`
+refused                                       `lock`, `reason`
+completed, abandoned, missed, expired         `lock`, `profit_usd`
+rebalance                                     `pair`
+error                                         `code`; all other swaps and chains go on
+stopped                                       `open`
+"""
 
 import time
 from collections.abc import AsyncIterator, Callable

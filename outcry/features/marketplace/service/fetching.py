@@ -2,6 +2,9 @@
 
 Authors take turns, and retries have a queue of their own. So bundles that nobody has delay a new
 one by a batch, however many there are.
+
+Validators store a bundle only from the next epoch on. Until then, a listing shows only on the node
+that took its upload, and on that node's peers.
 """
 
 import math

@@ -1,4 +1,9 @@
-"""Builds an operator's blocks, and compares the stored ones with the chain's."""
+"""Builds an operator's blocks, and compares the stored ones with the chain's.
+
+A block is void if it is reverted, or cannot be committed any more: it is an hour old, another
+operator's block came first, the state is closed, or a reorganisation has removed its deposits. All
+later blocks are void too.
+"""
 
 from collections.abc import Iterable, Sequence
 

@@ -1,4 +1,17 @@
-"""What a request has to pass before a solver accepts it. The cheapest checks come first."""
+"""What a request has to pass before a solver accepts it. The cheapest checks come first.
+
+A request is free, but an abandoned swap costs fees and gas, and binds bond. So each swap counts
+against a daily budget unless it completes. Returning traders, who have completed more swaps than
+they have abandoned, share one budget, and new ones another. A flood of new addresses thus shuts out
+other new traders only. A refusal has one of these reasons:
+
+terms  another pair or turn length, too little time, or an invalid address
+price  no valid quote offers these amounts, or the swap would not pay its costs
+funds  the trader lacks the amount
+stock  the solver lacks stock, gas, or the stake token for the lock's fee
+limit  a setting, or the bond
+chain  the checks failed or took too long, the clock is ahead, or settlement fails
+"""
 
 from collections.abc import Iterable
 from contextlib import suppress

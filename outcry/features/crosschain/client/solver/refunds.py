@@ -1,4 +1,9 @@
-"""A solver's side of a swap, which takes no lock that it has not paid for."""
+"""A solver's side of a swap, which takes no lock that it has not paid for.
+
+Before it takes an unconfirmed lock, it looks at the joint address. If no endpoint sees half of the
+payment, it returns the lock, and a payment that arrives later is lost. If the chain is no longer
+listed, it takes the lock unchecked.
+"""
 
 from outcry.features.crosschain.client.runner import SwapRunner
 from outcry.features.crosschain.lib.policy import Payment, SwapMove

@@ -1,4 +1,4 @@
-"""A solver's file; docs/operations/solver.md explains each setting."""
+"""A solver's file; docs/operations/solver.md has an example."""
 
 from pathlib import Path
 from typing import Annotated, Final
@@ -31,7 +31,19 @@ class SolverPair(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class SolverSettings(msgspec.Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """A solver's margins and limits. Without `pairs` it quotes all listed assets."""
+    """A solver's margins and limits. Without `pairs` it quotes all listed assets.
+
+    spread_percent         the margin on each swap of equal assets
+    hedged_spread_percent  the same for different assets
+    skew_percent           how far the margin moves if all stock is on one side
+    hedge_loss_percent     how much worse than its swap's price a hedge may trade
+    swap_usd_max           the value of one swap
+    open_usd_max           the value of all open swaps
+    trader_swaps_max       open swaps of one trader, or deposits from one address
+    abandoned_usd_per_day  the budget of new traders, and that of returning ones
+    turn_ms                the only turn length that it accepts; traders ask for the default
+    prices                 dollars by symbol, instead of the signed marks or a devnet's books
+    """
 
     spread_percent: Percentage = 0.1
     skew_percent: Percentage = 0.1

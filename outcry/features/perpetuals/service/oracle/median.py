@@ -2,7 +2,8 @@
 
     price = price_of(market, terms.tick, [(source.kind, quote), ...], now_ms, is_development=False)
 
-Source: docs/operations/oracle.md, What a validator reports.
+A quote is the middle of the best bid and ask. The own book counts only beside three exchanges,
+because it is cheap to move. The spread is the median distance of the quotes from the price.
 """
 
 from collections.abc import Iterable, Sequence

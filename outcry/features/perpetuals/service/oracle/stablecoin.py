@@ -3,6 +3,10 @@
     rate = rate_of(sources, "USDC", now_ms)     # at 0.9, BTC at 54,000 dollars is 60,000 USDC
 
 Source: docs/operations/oracle.md, Stablecoins.
+
+The rate is the median of the quotes near the median of the moving books, or of all books if none
+moves. Resting books may be frozen at one dollar, so if the only moving book contradicts them, there
+is no rate. The own book and simulated sources are not converted.
 """
 
 from collections.abc import Iterable, Sequence

@@ -4,6 +4,10 @@
     nursery.start_soon(ticker.run)
 
 An answer that is not believed leaves the last quote as it was, so that it grows old.
+
+A new time alone proves nothing, so a book counts as moving only if its prices or sizes change, or
+without sizes its volume. A dead ticker looks sound at first, so that of a listed asset is quiet
+until it has changed once.
 """
 
 import logging
