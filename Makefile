@@ -17,7 +17,7 @@ COMMIT = $(shell git rev-parse HEAD 2>/dev/null || echo none)
 # Where this is set, each of the many processes that a target starts compiles all modules anew.
 export PYTHONDONTWRITEBYTECODE :=
 
-.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-cluster test-long test-slow test-essential test-realtime test-others rehearsal soak predecessor page-testing mutants contract-mutants setup-extras model lint docs bench profile lock clean distclean
+.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-cluster test-long test-slow test-essential test-realtime test-others rehearsal soak predecessor page-testing mutants contract-mutants setup-extras model lint reference docs bench profile lock clean distclean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' Makefile
@@ -97,6 +97,9 @@ model: ## check the model of the agreement in docs/model; brings quint by npm in
 lint: tools ## ruff, mypy strict, the layers of imports, and the project's own rules
 	@$(MAKE) build-generate
 	@scripts/lint
+
+reference: setup ## write the generated pages of the manual, in docs/reference
+	@.venv/bin/python -m scripts.reference
 
 docs: tools ## build the manual as a site with search, in build/docs
 	@.venv/bin/python -m sphinx -qW -c docs/site -d build/doctrees . build/docs $(ARGS)

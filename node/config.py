@@ -1,45 +1,6 @@
 """A node's configuration: one TOML file, checked before anything starts.
 
-[node]
-name = "alice"              # must be a validator's name in the genesis, or any for a gateway
-role = "validator"          # or "gateway"
-genesis = "genesis.json"    # paths are relative to this file
-keystore = "keys.json"
-data = "data"
-processes = 2               # a validator's agreement has one of its own; or 1
-api_workers = 2             # processes that check signatures on other cores; usually 0
-
-[p2p]
-listen = "127.0.0.1:4001"
-bootstrap = ["/ip4/127.0.0.1/tcp/4002/p2p/12D3KooW..."]
-strangers = 160             # connections of others than validators and those; 0: only these get in
-announce = ["/dns4/node.example.org/tcp/4001"]    # usually "auto": where peers see the node
-private_networks = ["10.0.0.0/8"]       # learned addresses in these are dialled, too; usually []
-sentries = []               # gateways; if there are any, the node dials no other node
-relay = true                # whether it connects validators that cannot dial each other
-
-[api]
-listen = "127.0.0.1:8001"
-proxies = ["127.0.0.1", "10.0.0.0/8"]   # whose X-Forwarded-For says who the client is; usually []
-
-[evm]
-endpoints = ["http://127.0.0.1:8545"]
-confirmations = 0
-signer = "http://127.0.0.1:9000"    # only if a Web3Signer has the EVM key
-address = "0x..."                   # whose key that is
-
-[storage]
-keep = "auto"               # history; or "100 GB", "30 days", "500000 heights", "all"
-pinned_gb = 64              # what pins may hold, and blocks that nobody keeps
-ipfs = "embedded"           # or the RPC of an IPFS daemon that keeps a copy: "http://127.0.0.1:5001"
-file_gb_per_account = 1     # of that, what each account may keep in files; 0: no files are taken
-deny_list = "operator.deny" # files, sellers and words that the node neither stores nor serves
-history = ""                # SQLite; or "postgresql://outcry@db.example.org/outcry"
-sources = []                # copies of blocks that peers have pruned: folders or URLs
-
-[signer]                    # only if the consensus key is on another machine
-address = "10.0.0.2:9100"   # where `outcry signer run` listens
-secret = "signer.secret"    # the file that both have
+The docstrings of the sections and their fields make docs/reference/settings.md.
 
 Features add sections: the `settings` of their declarations pair names with frozen structs.
 """
@@ -124,41 +85,88 @@ def parse_networks(setting: str, texts: list[str]) -> list[IpNetwork]:
 
 
 class NodeSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """The node itself: its name, role, files and processes."""
+
     name: str
+    """The validator's name in the network; any name for a gateway."""
     role: Literal["validator", "gateway"] = "validator"
+    """`"gateway"` follows the network and serves traders, without a vote."""
     genesis: str = "genesis.json"
+    """The network's genesis."""
     keystore: str = "keys.json"
+    """The node's keys."""
     data: str = "data"
+    """The folder for journal, index and snapshots."""
     api_workers: Annotated[int, msgspec.Meta(ge=0, le=API_WORKERS_MAX)] = 0
+    """Processes that check the signatures and seals of envelopes on other cores. With four cores,
+    set 2. Each takes some 40 MiB, and gets the sealing key but no other. If one ends or hangs, the
+    node does its work until a new one runs."""
     processes: Annotated[int, msgspec.Meta(ge=1, le=2)] = 2
+    """With 2, a validator's agreement has a process of its own, and votes while the exchange or the
+    API is busy. Set 1 if the node has a single core. A gateway always has one."""
 
 
 class P2pSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """Connections to other nodes."""
+
     listen: Listen = "127.0.0.1:0"
+    """Where other nodes connect. Port 0 is another free port at each start. `outcry init` writes
+    `"0.0.0.0:4001"`."""
     bootstrap: list[NodeAddress] = []
+    """Addresses of the first nodes to ask for others, such as
+    `"/ip4/203.0.113.7/tcp/4001/p2p/12D3KooW..."`. One is enough, and the peer id can be left out.
+    See docs/operations/networking.md."""
     strangers: Annotated[int, msgspec.Meta(ge=0, le=STRANGERS_MAX)] = 160
+    """Connections of peers that are neither validators nor in `bootstrap`. With 0, only those and
+    the relays of validators connect, and `"auto"` announces no address."""
     announce: (
         Annotated[list[OwnAddress], msgspec.Meta(max_length=ANNOUNCED_ITEMS_MAX)] | Literal["auto"]
     ) = "auto"
+    """Up to 3 addresses at which others dial the node, such as
+    `["/dns4/node.example.org/tcp/4001"]`. `"auto"` is the address at which peers see it, with the
+    port of `listen`. `[]` announces none."""
     private_networks: list[str] = []
+    """Networks such as `"10.0.0.0/8"`, in which the node dials learned addresses although they are
+    not public. See docs/operations/networking.md."""
     sentries: Annotated[list[NodeAddress], msgspec.Meta(max_length=ANNOUNCED_ITEMS_MAX)] = []
+    """Up to 3 addresses of your gateways. If there are any, the node dials no others, not even
+    those in `bootstrap`. See docs/operations/networking.md."""
     relay: bool = True
+    """Whether the node relays between validators that cannot dial each other. See
+    docs/operations/networking.md."""
 
     def __post_init__(self) -> None:
         parse_networks("private_networks", self.private_networks)
 
 
 class ApiSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """The HTTP and WebSocket API, and its limits."""
+
     listen: Listen = "127.0.0.1:0"
+    """Where traders, `outcry` and Prometheus connect. `outcry init` writes `"127.0.0.1:8001"`."""
     requests_per_second: Annotated[int, msgspec.Meta(ge=1)] = 2_000
+    """HTTP requests of one client (rate limits). See docs/programming/api.md."""
     envelopes_per_second: Annotated[int, msgspec.Meta(ge=1)] = 5_000
+    """Envelopes of one client."""
     messages_per_second: Annotated[int, msgspec.Meta(ge=1)] = 500
+    """Chat messages of one client."""
     proxies: list[str] = []
+    """Addresses, or networks such as `"10.0.0.0/8"`, of proxies that report their clients. See
+    docs/operations/node.md."""
     streams: Annotated[int, msgspec.Meta(ge=0)] = 10_000
+    """WebSocket streams of all clients."""
     stream_workers: Annotated[int, msgspec.Meta(ge=0, le=API_WORKERS_MAX)] = 2
+    """The most stream workers that run at once. With 0, the main process serves all streams. See
+    docs/operations/limits.md."""
     domains: list[Host] = []
+    """The names under which traders reach this node, such as `"node.example.org"`. They can sign in
+    only under these, the host of `listen`, and, from the node's own machine, loopback. See
+    docs/programming/sign-in.md."""
     sign_in_cents: Annotated[int, msgspec.Meta(ge=1, le=10**15)] = 10_000
+    """The money that an owner needs in the exchange to sign in."""
     graphql: bool = True
+    """Whether the node serves GraphQL, which can keep one more core busy. See
+    docs/programming/graphql.md."""
 
     def __post_init__(self) -> None:
         parse_networks("proxies", self.proxies)
@@ -170,25 +178,27 @@ class ApiSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class EvmSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The section [evm]: the chain that holds the money.
-
-    Validators take turns at bringing it a rollup block. `turn_ms` is how long each has before the
-    next one does it, too: some blocks of the chain, or several pay for the same. What somebody does
-    there counts when the given number of `confirmations` follow, or "finalized" as soon as the
-    chain says that it stays. `poll_ms` is how often to look at it; "auto" asks few questions while
-    nothing happens, as endpoints of others want it, unless a chain without confirmations shows that
-    it is one's own.
-
-    `balance_table` says whether the node serves a table for exits, and also publishes it there.
-
-    If a Web3Signer has the key that pays for it, `signer` is where, and `address` whose key it is.
-    """
+    """The chain that holds the money."""
 
     endpoints: Annotated[list[str], msgspec.Meta(min_length=1, max_length=EVM_ENDPOINTS_MAX)]
+    """Up to 8 JSON-RPC endpoints of the chain that holds the money, as in
+    `["https://one.example/KEY"]`. If one is busy, fails or falls behind, the node asks the next.
+    See docs/operations/own-network.md."""
     confirmations: Annotated[int, msgspec.Meta(ge=0, le=1_000)] | Literal["finalized"] = "finalized"
+    """Blocks that have to follow before an event on the chain counts. `"finalized"` waits until the
+    chain calls the event's block final. `outcry init` writes 0 if it knows that the chain is for
+    development. With a number, a deeper reorganisation can end the network, so `outcry doctor`
+    warns on a public chain. See docs/operations/monitoring.md."""
     poll_ms: Milliseconds | Literal["auto"] = "auto"
+    """How often the node looks at the chain. `"auto"` keeps within free plans. See
+    docs/operations/own-network.md."""
     turn_ms: Milliseconds = 60_000
+    """How long each validator has to send a rollup block to the vault before the next one sends it
+    too."""
     balance_table: Literal["publish", "serve", "off"] = "publish"
+    """`"serve"`: the node keeps a table for exits, and serves it. `"publish"`: a validator also
+    takes its turns at putting it on the chain. `"off"`: it updates neither the table nor the proven
+    state's snapshot that it serves."""
     signer: Annotated[
         str,
         msgspec.Meta(
@@ -196,6 +206,8 @@ class EvmSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
             description='where a Web3Signer is, such as "http://127.0.0.1:9000"',
         ),
     ] = ""
+    """A Web3Signer that has the EVM key, such as `"http://127.0.0.1:9000"`. If empty, the keystore
+    has it. See docs/operations/remote-signer.md."""
     address: Annotated[
         str,
         msgspec.Meta(
@@ -203,6 +215,7 @@ class EvmSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
             description="an address of 40 hex digits after 0x",
         ),
     ] = ""
+    """The address of that key. Set both or neither."""
 
     def __post_init__(self) -> None:
         if bool(self.signer) != bool(self.address):
@@ -222,22 +235,42 @@ class EvmSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class TimingSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The section [timing]: this node's own choice of the values in `consensus.timing`."""
+    """This node's pace in consensus.
+
+    Change these only if you measure the effect. Validators with different timing still agree.
+    """
 
     block_interval_ms: Milliseconds = _USUAL.block_interval_ms
+    """The least time between two blocks. The default or less is an average, and blocks come in
+    pairs. Less shortens the lifetime of envelopes. Much more than the others have costs a validator
+    its turns. A busy node waits longer."""
     idle_interval_ms: Milliseconds = _USUAL.idle_interval_ms
+    """How long a leader waits if there is nothing to order."""
     report_interval_ms: Milliseconds = _USUAL.report_interval_ms
+    """The least time between two parts of this validator's report that do not leave with a vote or
+    a block."""
     report_idle_ms: Milliseconds = _USUAL.report_idle_ms
+    """The longest time between two parts. Above 1,500 the node warns, because its prices would
+    often be too old. See docs/operations/oracle.md."""
     round_timeout_ms: Milliseconds = _USUAL.round_timeout_ms
+    """How long a leader has for its block. It grows by half with each round that fails, up to 30
+    seconds. A leader with work has less, but at least a sixth of this."""
     rest_ms: Annotated[int, msgspec.Meta(ge=0, le=_USUAL.rest_ms)] = _USUAL.rest_ms
+    """The longest rest, in which no blocks and no parts of reports are made; 0 to 20,000. The
+    shortest one of all validators counts. With 0, or less than twice `idle_interval_ms`, the
+    network never rests."""
 
     def timing(self) -> Timing:
         return Timing(**msgspec.structs.asdict(self))
 
 
 class LogSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """The node's log."""
+
     level: Literal["debug", "info", "warning", "error"] = "info"
+    """`"debug"`, `"info"`, `"warning"` or `"error"`."""
     format: Literal["json", "console"] = "json"
+    """`"console"` is easier to read in a terminal."""
 
 
 Source = Annotated[
@@ -250,9 +283,9 @@ Source = Annotated[
 
 
 class StorageSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The section [storage]: how much history and how many files the node keeps.
+    """How much history and how many files the node keeps.
 
-    See `node.files.pruning`; docs/operations/storage.md says what is kept in any case.
+    docs/operations/storage.md says what is kept in any case.
     """
 
     keep: Annotated[
@@ -262,7 +295,11 @@ class StorageSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
             description='"100 GB", "30 days", "500000 heights" or such, "auto" or "all"',
         ),
     ] = "auto"
+    """How much history the node keeps: what fits on the disk with `"auto"`, or at most `"100 GB"`,
+    `"30 days"` or `"500000 heights"`. Only `"all"` can fill the disk. See
+    docs/operations/storage.md."""
     pinned_gb: Annotated[int, msgspec.Meta(ge=1, le=1_000_000)] = 64
+    """Space for pins, files and blocks from outside."""
     ipfs: Annotated[
         str,
         msgspec.Meta(
@@ -270,10 +307,20 @@ class StorageSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
             description=f'"{EMBEDDED}", or where a daemon is, such as "http://127.0.0.1:5001"',
         ),
     ] = EMBEDDED
+    """The RPC of an IPFS daemon that gets a copy, such as `"http://127.0.0.1:5001"`. See
+    docs/operations/storage.md."""
     file_gb_per_account: Annotated[int, msgspec.Meta(ge=0, le=100)] = 1
+    """Space for the files of each account. With 0, the node takes no files. See
+    docs/trading/files.md."""
     deny_list: str = "operator.deny"
-    history: str = ""  # the URL of a PostgreSQL database; SQLite if empty
+    """The deny list. If the file does not exist, nothing is denied. See
+    docs/operations/moderation.md."""
+    history: str = ""
+    """The URL of a PostgreSQL database for the history. If it is empty, the history is an SQLite
+    file. See docs/operations/postgresql.md."""
     sources: list[Source] = []
+    """Folders and URLs with a copy of the chain, for blocks that peers have pruned. See
+    docs/operations/archives.md."""
 
     @property
     def pinned_bytes(self) -> int:
@@ -287,10 +334,7 @@ class StorageSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class SignerSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The section [signer]: a remote signer for a consensus key that the keystore lacks.
-
-    See `node.signing`.
-    """
+    """A consensus key on another machine; see docs/operations/remote-signer.md."""
 
     address: Annotated[
         str,
@@ -299,7 +343,10 @@ class SignerSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
             description='host and port, such as "10.0.0.2:9100"',
         ),
     ] = ""
+    """Where `outcry signer run` listens, such as `"10.0.0.2:9100"`. If empty, the keystore has the
+    key."""
     secret: str = "signer.secret"
+    """The file that signer and node share."""
 
 
 class _CoreSections(msgspec.Struct, frozen=True, forbid_unknown_fields=True):

@@ -46,47 +46,72 @@ Name = Annotated[str, msgspec.Meta(max_length=NAME_CHARS_MAX)]
 
 class Currency(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     name: Name
+    """The coin's name."""
     symbol: Annotated[str, msgspec.Meta(min_length=1, max_length=SYMBOL_CHARS_MAX)]
+    """Its symbol. MetaMask takes up to 6 characters."""
     decimals: Annotated[int, msgspec.Meta(ge=0, le=DECIMALS_MAX)] = 18
+    """Its decimals. MetaMask takes only 18."""
 
 
 class ChainSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     name: Name = ""
+    """The EVM chain's name in wallets. If empty, it is "Chain" and its id."""
     endpoints: Addresses = []
+    """Up to 64 public JSON-RPC endpoints."""
     explorer: Address = ""
+    """A block explorer."""
     currency: Currency = Currency("Ether", "ETH")
+    """The coin that pays for gas; by default Ether."""
 
 
 class ListedAsset(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """A token, or with the `address` "" the coin, which is swapped for the exchange's `token`."""
 
     symbol: Name
+    """Its symbol on that chain."""
     address: Annotated[str, msgspec.Meta(pattern=r"^(0x[0-9a-fA-F]{40})?$(?!\n)")]
+    """Its contract. Visitors accept it as payment, so copy the address from its issuer."""
     decimals: Annotated[int, msgspec.Meta(ge=0, le=DECIMALS_MAX)]
+    """Its decimals on that chain."""
     token: Name
+    """The exchange's token for which it is swapped."""
 
 
 class ListedChain(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """An EVM chain that the trading page swaps with, through solvers."""
 
     name: Name
+    """The chain's name."""
     id: Annotated[int, msgspec.Meta(ge=1, lt=2**53)]
+    """Its chain id."""
     endpoints: Annotated[Addresses, msgspec.Meta(min_length=1)]
+    """Public JSON-RPC endpoints that allow other origins (CORS), and hold no key."""
     assets: list[ListedAsset]
+    """The tokens and the coin that can be swapped."""
     finality_s: Annotated[float, msgspec.Meta(ge=0, le=FINALITY_S_MAX)]
+    """How long its blocks take to become final. See docs/trading/chains.md."""
     confirmations: Annotated[int, msgspec.Meta(ge=0)] | None = None
+    """A block is final when so many have followed; without it, when the chain says so."""
     currency: Currency = Currency("Ether", "ETH")
+    """The coin that pays for gas; by default Ether."""
     faucet: Address = ""
+    """Where a `POST` of `{"address": "0x…"}` gives test tokens."""
 
 
 class Directory(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The contents of `directory.toml`."""
+    """The addresses that a node publishes. Without the file, all lists are empty."""
 
     nodes: Addresses = []
+    """Up to 64 APIs of this network. Prefer HTTPS. See docs/trading/page.md."""
     faucet: Address = ""
+    """Where a `POST` of `{"address": "0x…"}` gives test tokens."""
     chain: ChainSection = msgspec.field(default_factory=ChainSection)
+    """The EVM chain of the vault, as a wallet needs it."""
     other_chains: list[ListedChain] = []
+    """Chains from which the trading page offers deposits, each as `[[other_chains]]`."""
     archives: Addresses = []
+    """APIs of nodes that keep all history. Exports go there for what this node lacks. Clients need
+    a public name with HTTPS. See docs/programming/api.md."""
 
 
 EMPTY: Final = Directory()

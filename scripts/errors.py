@@ -1,7 +1,7 @@
 """Lists every fault that can reach a person, from the classes that declare a code.
 
-    python scripts/errors.py            # writes docs/reference/errors.md; prints a free code
-    python scripts/errors.py --table    # writes node/api/meanings.json, for `scripts/generate`
+    python scripts/errors.py            # writes node/api/meanings.json, and prints a free code
+    python scripts/errors.py --table    # prints nothing, for `scripts/generate`
 
 It reads these classes and imports none, so a wheel can be built without the packages of a node.
 
@@ -18,13 +18,12 @@ import runpy
 import sys
 from collections.abc import Iterator
 from functools import cache
-from itertools import groupby, pairwise
+from itertools import pairwise
 from pathlib import Path
 from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parent.parent
 PACKAGE = ROOT / "outcry"
-PAGE = ROOT / "docs" / "reference" / "errors.md"
 TABLE = ROOT / "node" / "api" / "meanings.json"
 INSTALLING = runpy.run_path(str(PACKAGE / "primitives" / "runtime" / "installing.py"))
 
@@ -43,17 +42,6 @@ LOADED_BY = {
 }
 # No API of a node has their faults.
 NOT_OF_NODES = ("client", "routing", "connector", "states", "cli", "devnet", "testing")
-INTRODUCTION = """\
-# Error codes
-
-Every refusal carries a code that never changes. An asterisk marks a fault of the program that
-reports it, or of its files, keys or settings. All other faults concern a message or a request, and
-only that is refused. "Report this" means: as an issue in Outcry's repository. Before you
-move the data of a halted validator away, read whether it has to
-[keep watching](../operations/alarms.md#when-a-node-sends).
-
-Made by `python scripts/errors.py` from the classes; do not edit.
-"""
 
 
 class Declared(NamedTuple):
@@ -162,21 +150,6 @@ def free_codes() -> list[str]:
     return sorted({f"E{number:03}" for number in range(1, 1000)} - taken)
 
 
-def _row(fault: Declared) -> str:
-    mark = "*" if fault.is_local else ""
-    cells = [f"`{fault.code}` `{fault.name}`{mark}", fault.meaning, fault.next_step]
-    return "| " + " | ".join(re.sub(r"([|*])", r"\\\1", cell) for cell in cells) + " |"
-
-
-def page() -> str:
-    """The whole of docs/reference/errors.md."""
-    parts = [INTRODUCTION]
-    head = "| code and class | meaning | next step |\n|---|---|---|"
-    for hundred, group in groupby(faults(), lambda fault: fault.code[:2]):
-        parts.append(f"## {hundred}xx\n\n{head}\n" + "\n".join(map(_row, group)) + "\n")
-    return "\n".join(parts)
-
-
 def table() -> str:
     """The whole of meanings.json: each refusal, worded as the API's refusals are."""
     errors = {}
@@ -194,6 +167,4 @@ if __name__ == "__main__":
             sys.exit(f"{first.name} and {second.name} have {first.code}; {free_codes()[0]} is free")
     TABLE.write_text(table())
     if sys.argv[1:] != ["--table"]:
-        PAGE.write_text(page(), encoding="utf-8")
-        print(f"{PAGE.relative_to(ROOT)}: {len(faults())} faults")
         print(f"next free code: {free_codes()[0]} ({len(free_codes())} are left)")

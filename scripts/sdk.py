@@ -1,16 +1,11 @@
 #!/usr/bin/env python3
-"""Write docs/reference/sdk.md from the SDK's classes.
-
-With `--types`, which `scripts/generate` gives, write the stubs in `outcry/client/` instead.
-"""
+"""Write the stubs in `outcry/client/` from the SDK's classes; `scripts/generate` runs this."""
 
 import ast
 import inspect
 import re
-import sys
 from collections.abc import Iterator
 from dataclasses import dataclass
-from enum import Enum
 from functools import cache
 from importlib import import_module
 from pathlib import Path
@@ -18,7 +13,7 @@ from textwrap import dedent, indent
 
 from outcry.client import Chain, Stream, Trader, Viewer
 from outcry.client._features import NamespaceAttribute, TraderFeatures, ViewerFeatures
-from outcry.client.namespace import Namespace, TraderNamespace
+from outcry.client.namespace import Namespace
 from outcry.client.private_chat import Private
 from outcry.client.private_chat._listener import Listener
 from outcry.features.notes.client.shielded_wallet import ShieldedWallet
@@ -27,21 +22,6 @@ from outcry.routing.session import Routing
 ROOT = Path(__file__).resolve().parent.parent
 TYPES = ROOT / "outcry" / "client" / "synchronous.pyi"
 FEATURE_TYPES = ROOT / "outcry" / "client" / "_features.pyi"
-PAGE = ROOT / "docs" / "reference" / "sdk.md"
-INTRODUCTION = """\
-# SDK reference
-
-The [SDK guide](../programming/sdk.md) explains installation, the types of arguments, and the errors
-that many calls share.
-
-In plain Python, leave out `await`, and write `with` for `async with`. Calls without an address,
-such as `orders()`, concern the trader's own account. Methods that send actions return a
-`Submission`, for `confirm`; those that make one, such as `order`, return it for `batch`. The
-reference also leaves out results that have the fields of the [API](../programming/api.md)'s
-answers.
-
-Made by `python scripts/sdk.py` from the docstrings; do not edit.
-"""
 BASES = {Viewer: ViewerFeatures, Trader: TraderFeatures}
 NAMESPACES = {  # each class with the attribute by which programs reach it
     member.kind: name
@@ -50,44 +30,8 @@ NAMESPACES = {  # each class with the attribute by which programs reach it
     if isinstance(member, NamespaceAttribute)
 }
 CLASSES = [Viewer, Trader, *NAMESPACES, Chain, Private, ShieldedWallet, Routing, Stream, Listener]
-HEADINGS = {  # of the reference, by the class that has the methods
-    "Viewer": "Reading: `Viewer` and `Trader`",
-    "MarketDataQueries": "Market data: `Viewer` and `Trader`",
-    "AccountOrderQueries": "Orders and fills of any account: `Viewer` and `Trader`",
-    "Listener": "Public chat: `Viewer` and `Trader`",
-    "Trader": "Connecting: `Trader`",
-    "Sending": "Sending any actions",
-    "OwnAccountQueries": "Own balances, orders and fills",
-    "Orders": "Orders",
-    "Outcomes": "Outcomes",
-    "Offers": "Private offers",
-    "Money": "Deposits and withdrawals",
-    "Owner": "Accounts",
-    "Keys": "Authorizing keys and signing in",
-    "Renewing": "The trading key",
-    **{
-        kind.__name__: f"`trader.{name}`"
-        if issubclass(kind, TraderNamespace)
-        else f"`viewer.{name}` and `trader.{name}`"
-        for kind, name in sorted(NAMESPACES.items(), key=lambda item: item[1])
-    },
-    "Private": "Private rooms: `Trader.private`",
-    "ShieldedWallet": "Private payments: `notes.wallet`",
-    "Lender": "Lending: `notes.wallet`",
-    "Borrower": "Borrowing: `notes.wallet`",
-    "Shareholder": "Shares of funds: `notes.wallet`",
-    "ShareBuyer": "Buying shares: `notes.wallet`",
-    "ShareRedeemer": "Redeeming shares: `notes.wallet`",
-    "Routing": "Swaps: `routing.session`",
-    "Chain": "The EVM chain: `Trader.chain`",
-    "Stream": "Streams: `stream`",
-}
 NAME = re.compile(r"\b(?:([a-z_]+)\.)?([A-Z]\w*)")  # of a type, with or without its module
-CONTEXT = re.compile(r"Abstract(Async)?ContextManager\[(.+)\]")
 INSIDE = {"pump", "tell", "end"}  # of streams: the SDK itself calls these
-PLAIN = re.compile(
-    r"None|Submission|(list\[|AsyncIterator\[)?\w+View\]?"
-)  # the page explains these
 BLOCKING = {
     "AsyncIterator": "Iterator",
     "AbstractAsyncContextManager": "AbstractContextManager",
@@ -138,9 +82,6 @@ def _about(node: ast.FunctionDef | ast.AsyncFunctionDef) -> str:
     """A docstring without the indentation of its function; examples in it keep theirs."""
     text = ast.get_docstring(node, clean=False) or ""
     return "\n".join(line.removeprefix("    ") for line in text.splitlines()).strip()
-
-
-# ---- types of the synchronous classes ---------------------------------------------------------
 
 
 def stub() -> str:
@@ -233,7 +174,7 @@ def _typed(node: ast.AST | None, module: str, needed: dict[str, tuple[str, str]]
     text = re.sub("|".join(BLOCKING), lambda found: BLOCKING[found[0]], ast.unparse(node))
     for owner, name in NAME.findall(text):
         if owner:
-            needed[name] = ".".join(_imports(module)[owner]), name
+            needed[name] = ".".join(imports_of(module)[owner]), name
         elif found := _origin(name, module):
             needed[name] = found
     return NAME.sub(r"\2", text)
@@ -243,14 +184,15 @@ def _origin(name: str, module: str) -> tuple[str, str] | None:
     """Where a module has a name from; None for what Python knows by itself."""
     if name in ("Iterator", "AbstractContextManager"):
         return ("collections.abc" if name == "Iterator" else "contextlib"), name
-    found = _imports(module).get(name)
+    found = imports_of(module).get(name)
     if found is None and hasattr(import_module(module), name):
         return module, name
     return found
 
 
 @cache
-def _imports(module: str) -> dict[str, tuple[str, str]]:
+def imports_of(module: str) -> dict[str, tuple[str, str]]:
+    """The module and the original of each name that a module imports."""
     source = inspect.getsource(import_module(module))
     return {
         item.name: (str(node.module), item.name)
@@ -260,124 +202,6 @@ def _imports(module: str) -> dict[str, tuple[str, str]]:
     }
 
 
-# ---- reference --------------------------------------------------------------------------------
-
-
-def reference() -> str:
-    """All methods of the SDK, by the part of it that they belong to.
-
-    Methods with the same docstring share an entry. One that says "See `other`." is in that entry.
-    """
-    parts: dict[str, list[list[Method]]] = {name: [] for name in HEADINGS}
-    entries: dict[tuple[str, str], list[Method]] = {}
-    for real in (Viewer, Trader, *NAMESPACES, Private, ShieldedWallet, Routing, Chain, Stream):
-        family = "Viewer" if issubclass(real, Viewer) else real.__name__
-        for method in methods(real, Viewer if real is Trader else object):
-            if method.name == "__anext__" or (real in NAMESPACES and _is_inherited(method, real)):
-                continue
-            entry = entries.setdefault((family, method.about), [])
-            if not entry:
-                entries[family, f"See `{method.name}`."] = entry
-                parts.get(method.owner.__name__, parts[real.__name__]).append(entry)
-            entry.append(method)
-    found = [
-        f"## {heading}\n\n" + "\n\n".join(map(_entry, parts[name]))
-        for name, heading in HEADINGS.items()
-    ]
-    return "\n\n".join(found)
-
-
-def _is_inherited(method: Method, namespace: type) -> bool:
-    """Whether a namespace has a method from another one, whose part of the reference shows it."""
-    return any(
-        base in NAMESPACES and issubclass(base, method.owner) for base in namespace.__mro__[1:]
-    )
-
-
-def _entry(alike: list[Method]) -> str:
-    """The calls of methods that share an entry, then all that the docstring of the first says."""
-    first, calls = alike[0], []
-    for method in alike:
-        given, result = _arguments(method), _result(method)
-        call = _call(method, "…" if method is not first and given == _arguments(first) else given)
-        is_plain = PLAIN.fullmatch(result) or (method is not first and result == _result(first))
-        calls.append(f"`{call}`" if is_plain else f"`{call} -> {result}`")
-    about = indent(first.about, "  ").lstrip()
-    return f"- {', '.join(calls)}\n\n  {about}"
-
-
-def _call(method: Method, given: str) -> str:
-    """A call as a program writes it."""
-    manager = CONTEXT.fullmatch(_returned(method))
-    prefix = "await " if isinstance(method.node, ast.AsyncFunctionDef) else ""
-    if manager:
-        prefix = "async with " if manager[1] else "with "
-    namespaces = (name for kind, name in NAMESPACES.items() if issubclass(kind, method.owner))
-    name = ".".join(filter(None, [next(namespaces, ""), method.name]))
-    name = name.removesuffix(".__call__")
-    return name if "property" in method.marks else f"{prefix}{name}({given})"
-
-
-def _result(method: Method) -> str:
-    manager = CONTEXT.fullmatch(_returned(method))
-    return manager[2] if manager else _returned(method)
-
-
-def _returned(method: Method) -> str:
-    assert method.node.returns is not None
-    result = (
-        ast.unparse(method.node.returns).replace("'", "").replace("Self", method.owner.__name__)
-    )
-    result = NAME.sub(r"\2", result)
-    if "asynccontextmanager" in method.marks:
-        return f"AbstractAsyncContextManager[{result.partition('[')[2]}"
-    return result
-
-
-def _arguments(method: Method) -> str:
-    """Names and defaults. The page says of which type each is, and that names go with options."""
-    if "property" in method.marks:
-        return ""
-    given, is_open = [], True
-    for item in inspect.signature(getattr(method.owner, method.name)).parameters.values():
-        if item.name == "self":
-            continue
-        if item.kind is item.KEYWORD_ONLY and item.default is item.empty and is_open:
-            given.append("*")
-            is_open = False
-        stars = "**" if item.kind is item.VAR_KEYWORD else ""
-        default = "" if item.default is item.empty else f"={_shown(item.default)}"
-        given.append(f"{stars}{item.name}{default}")
-    return ", ".join(given)
-
-
-def _shown(default: object) -> str:
-    """A default as people write it."""
-    if isinstance(default, Enum):
-        return f"{type(default).__name__}.{default.name}"
-    if isinstance(default, float):
-        return f"{default:.15g}"
-    if callable(default):
-        return "..."
-    return f"bytes({len(default)})" if default == bytes(20) else repr(default).replace("'", '"')
-
-
-def page() -> str:
-    """Return the whole of docs/reference/sdk.md."""
-    return f"{INTRODUCTION}\n{reference()}\n"
-
-
-def write_types() -> None:
+if __name__ == "__main__":
     TYPES.write_text(stub())
     FEATURE_TYPES.write_text(feature_stub())
-
-
-def main() -> None:
-    if "--types" in sys.argv[1:]:
-        write_types()
-    else:
-        PAGE.write_text(page(), encoding="utf-8")
-
-
-if __name__ == "__main__":
-    main()

@@ -96,11 +96,6 @@ def test_every_fault_says_what_to_do_next(faults: list[ERRORS.Declared]) -> None
     assert silent == []
 
 
-def test_the_page_is_what_the_classes_say() -> None:
-    page = ROOT / "docs" / "reference" / "errors.md"
-    assert page.read_text() == ERRORS.page(), "run: .venv/bin/python scripts/errors.py"
-
-
 def test_the_table_that_nodes_serve_is_up_to_date() -> None:
     table = ERRORS.TABLE.read_text(encoding="utf-8")
     assert table == ERRORS.table(), "run: .venv/bin/python scripts/errors.py"

@@ -11,7 +11,17 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, Literal, NamedTuple
 
 import msgspec
 
-from outcry.answers.markets import Interval
+from outcry.answers.account_events import AccountSnapshot, AccountUpdate
+from outcry.answers.blocks import BlocksData
+from outcry.answers.chat import ChatData, SealedData
+from outcry.answers.markets import (
+    BookData,
+    CandlesData,
+    GaplessCandlesData,
+    Interval,
+    StatisticsView,
+    TradesData,
+)
 from outcry.answers.node import Refusal
 from outcry.answers.orders import EnvelopeStatus, Result
 from outcry.answers.parameters import GivenHex, GivenHex20, GivenSymbol
@@ -45,15 +55,60 @@ RequestId = (
 )
 
 TOPICS: Final[Mapping[str, TopicKind]] = {
-    "book": TopicKind(("market", "group", "interval")),
-    "trades": TopicKind(("market",)),
-    "candles": TopicKind(("market", "interval")),
-    "gapless_candles": TopicKind(("market", "interval")),
-    "statistics": TopicKind(("market",)),
-    "account": TopicKind(("account",)),
-    "chat": TopicKind(("room",)),
-    "private": TopicKind(("room",)),
-    "blocks": TopicKind(()),
+    "book": TopicKind(
+        ("market", "group", "interval"),
+        data=(BookData,),
+        about="The best 100 levels of each side, then those that change; a size of 0 removes one. "
+        "`group` merges levels as the route does, with at most 20 updates a second. It is one "
+        "digit or 25, and any zeros after it. With the `interval` 100ms, an update has all changes "
+        "since the last one, and the snapshot is the book of the last such update.",
+    ),
+    "trades": TopicKind(
+        ("market",),
+        data=(TradesData,),
+        about="The newest 100 trades, newest first. Then new trades, oldest first.",
+    ),
+    "candles": TopicKind(
+        ("market", "interval"),
+        data=(CandlesData,),
+        about="The newest 500 candles, of 1m by default. Then the last two, which replace yours "
+        "with the same start.",
+    ),
+    "gapless_candles": TopicKind(
+        ("market", "interval"),
+        data=(GaplessCandlesData,),
+        about="The newest 500 gapless candles. After a trade or a close, the `current` one and "
+        "those that have `closed` since. The first update may repeat some of the snapshot.",
+    ),
+    "statistics": TopicKind(
+        ("market",),
+        data=(StatisticsView,),
+        about="The last 24 hours, and the whole again at most once a second.",
+    ),
+    "account": TopicKind(
+        ("account",),
+        data=(AccountSnapshot, AccountUpdate),
+        about="The account at this address, its orders, and the first page of its private offers. "
+        "Then the events of each block, with the balances after it.",
+    ),
+    "chat": TopicKind(
+        ("room",),
+        data=(ChatData,),
+        about="The newest 50 messages of a room, such as XOM-USD or #lounge. Then new messages, "
+        "oldest first.",
+    ),
+    "private": TopicKind(
+        ("room",),
+        data=(SealedData,),
+        about="New encrypted messages of the private room with this key of 32 bytes in hex. The "
+        "snapshot is empty; `GET /v1/private/{room}` has the history.",
+    ),
+    "blocks": TopicKind(
+        (),
+        data=(BlocksData,),
+        about="The newest 10 blocks, then each new one with the outcomes of its transactions. All "
+        "up to the height `committed` is on the EVM chain, and cannot be reverted up to `final`.",
+    ),
     **dict(ApiPart.gather(lambda part: part.topics)),
 }
 """The kind of each channel's topics."""
@@ -138,7 +193,7 @@ class Topic(NamedTuple):
 
 def topic_of(request: _Named, exchange: Exchange, chat: ChatService) -> Topic:
     """What a request names. Errors: `BadRequest`, and those of `find_market`."""
-    wanted, find_market = TOPICS[request.channel]
+    wanted, find_market, *_ = TOPICS[request.channel]
     given: dict[str, Any] = {
         name: getattr(request, name)
         for name in ("market", "interval", "account", "room", "group")

@@ -118,7 +118,7 @@ class PeerTraffic:
     refused: int
 
 
-_TRAFFIC: Final = frozenset({"bytes_in", "bytes_out", "dropped", "refused"})
+PEER_SHOWN: Final = Shown(frozenset({"bytes_in", "bytes_out", "dropped", "refused"}))
 _LINK: Final = frozenset({"linked", "queue_messages", "queue_bytes"})
 
 
@@ -200,7 +200,7 @@ def of_peers(
 
     Frames go between validators only: a gateway has connections, but no links and no queues.
     """
-    shown = Shown(_TRAFFIC, hidden=frozenset() if is_validator else _LINK)
+    shown = PEER_SHOWN if is_validator else Shown(PEER_SHOWN.counters, hidden=_LINK)
     for peer in peers:
         if peer.validator is None:
             continue

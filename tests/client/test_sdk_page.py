@@ -19,10 +19,6 @@ from tests.client.single_node import ROOT
 PAGE = (ROOT / "docs" / "reference" / "sdk.md").read_text()
 
 
-def test_the_reference_is_fresh(sdk_script) -> None:
-    assert sdk_script.page() == PAGE, "run: python scripts/sdk.py"
-
-
 @pytest.mark.parametrize("real", [Trader, Chain, Private, ShieldedWallet])
 def test_the_reference_has_every_public_method(real: type) -> None:
     public = {name for name in dir(real) if not name.startswith("_")}

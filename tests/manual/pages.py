@@ -2,12 +2,13 @@
 
 import re
 
+from scripts.reference import NAMES
 from tests.test_tidy import FILES, ROOT
 
 BLOCK = re.compile(r"^ *```.*?^ *```$", re.M | re.S)
 COMMENT = re.compile(r"<!--.*?-->", re.S)
 # Pages, and parts of pages, that a script writes from the program.
-GENERATED = {"docs/reference/errors.md", "docs/reference/sdk.md"}
+GENERATED = {f"docs/reference/{name}.md" for name in NAMES}
 GENERATED_PART = re.compile(r"<!-- (\w+): made by .*?<!-- /\1 -->", re.S)
 
 PAGES = {str(path): (ROOT / path).read_text() for path in FILES if path.suffix == ".md"}

@@ -60,7 +60,7 @@ def test_every_command_can_be_typed(page):
 @pytest.mark.parametrize("page", PAGES)
 def test_every_name_of_the_sdk_is_there(page):
     python = re.sub(r"^```js$.*?^```$", "", PAGES[page], flags=re.M | re.S)
-    used = re.findall(r"\b(trader|viewer)\.(\w+)", python)
+    used = re.findall(r"\b(trader|viewer)\.(?!py\b)(\w+)", python)
     assert [name for who, name in used if not has(NAMES[who], name)] == []
 
 

@@ -1,6 +1,7 @@
 """What the documentation links to is there: files, headings, and the tests that hold a promise."""
 
 import re
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -12,6 +13,12 @@ LINK = re.compile(r"\[([^\]]*)\]\((?!\w+:)([^)#\s]*)(?:#([^)\s]+))?\)")
 CODE = re.compile(r"^ *```.*?^ *```$", re.M | re.S)
 
 
+@cache
+def read(path: Path) -> str:
+    return path.read_text()
+
+
+@cache
 def headings(page: str) -> set[str]:
     """The anchors of a page, as GitHub names them."""
     found = re.findall(r"^#+ (.+)$", CODE.sub("", page), re.M)
@@ -23,7 +30,7 @@ def broken(path: Path, page: str) -> list[str]:
     found = []
     for name, file, anchor in LINK.findall(CODE.sub("", page)):
         target = path.parent / file if file else path
-        text = target.read_text() if target.suffix in {".md", ".py"} and target.exists() else ""
+        text = read(target) if target.suffix in {".md", ".py"} and target.exists() else ""
         test = re.fullmatch(r"`(test_\w+)`", name)
         if (
             not target.exists()

@@ -14,6 +14,7 @@ from tests.test_tidy import PACKAGE, PRODUCT, nodes
 
 pytestmark = pytest.mark.lint
 
+FROM_DOCSTRINGS = {f"docs/reference/{name}.md" for name in ("limits", "metrics", "sdk")}
 WORDS_MIN = 3  # shorter texts are names and keys
 DOCUMENTED = ast.Module | ast.ClassDef | ast.FunctionDef | ast.AsyncFunctionDef
 
@@ -47,7 +48,7 @@ def helps(command: object, name: str = "outcry") -> Iterator[tuple[str, str]]:
         yield from helps(below, f"{name} {below.name}")
 
 
-@pytest.mark.parametrize("page", sorted(set(PAGES) - {"docs/reference/sdk.md"}))
+@pytest.mark.parametrize("page", sorted(set(PAGES) - FROM_DOCSTRINGS))
 def test_a_page_reads_easily(page):
     assert habits(prose(PAGES[page])) == []
 

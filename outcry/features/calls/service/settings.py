@@ -27,8 +27,18 @@ TurnUrl = Annotated[
 
 
 class CallsSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The section `[calls]` of node.toml."""
+    """Your own servers for calls between browsers.
+
+    There is no default server. Without STUN, calls seldom reach beyond a local network; without
+    TURN, they fail behind strict firewalls. Anybody can get a TURN credential, so limit the server
+    as docs/operations/settings.md shows.
+    """
 
     stun: Annotated[list[StunUrl], msgspec.Meta(max_length=URLS_MAX)] = []
+    """Up to 4 URLs, such as `"stun:turn.example.org:3478"`."""
     turn: Annotated[list[TurnUrl], msgspec.Meta(max_length=URLS_MAX)] = []
+    """Up to 4 URLs, such as `"turn:turn.example.org:3478"` or
+    `"turns:turn.example.org:5349?transport=tcp"`."""
     turn_secret: str = "turn.secret"
+    """The file with the secret that node and TURN servers share, of at least 32 bytes. Make one
+    with `openssl rand -hex 32`."""

@@ -20,8 +20,11 @@ _Contact = Annotated[
 
 
 class FeedsSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The section `[feeds]` of node.toml. Its tables are by kind of source."""
+    """Where a validator reads feeds; docs/feeds/sources.md has an example."""
 
     sources: Annotated[dict[str, str], _Kinds] = {}
+    """The address of each kind of source, for up to 64 kinds."""
     intervals_ms: Annotated[dict[str, _Interval], _Kinds] = {}
+    """The pause between two requests, by kind. Kinds on the same host are paced separately."""
     contact: _Contact = ""
+    """Your email address or URL, which sources get in the `User-Agent`."""

@@ -10,6 +10,9 @@ _ADDRESS = msgspec.Meta(
 
 
 class DownloadsSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The section `[downloads]`. Without an `account`, a validator's operator is paid."""
+    """Payment for downloads beyond the free rate."""
 
     account: Annotated[str, _ADDRESS] = ""
+    """The account that is paid for downloads. If empty, a validator's operator is paid, and a
+    gateway sells none. Credit belongs to this account: if you change it, customers lose theirs, and
+    if two nodes name it, each serves the whole credit. See docs/trading/files.md."""

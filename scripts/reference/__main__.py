@@ -1,0 +1,10 @@
+"""Write the pages that the arguments name, or all of them."""
+
+import sys
+
+from scripts.reference import FOLDER, NAMES, generate
+
+if unknown := set(sys.argv[1:]) - set(NAMES):
+    sys.exit(f"there is no page {min(unknown)}; choose from {', '.join(NAMES)}")
+for name in sys.argv[1:] or NAMES:
+    (FOLDER / f"{name}.md").write_text(generate(name), encoding="utf-8")
