@@ -1,4 +1,7 @@
-"""The examples in docs/trading/accounts.md come out as they are printed."""
+"""Subaccounts, brokers and closing work as the examples in account_examples.txt say.
+
+`alice/2` is a subaccount. `->` ends a block, and lists its trades and refusals.
+"""
 
 import re
 from pathlib import Path
@@ -12,9 +15,7 @@ from outcry.exchange.types.events import Filled
 from outcry.exchange.types.genesis import Market
 from tests.exchange.world import QUOTE, Trader, World, codes, place
 
-PAGE = Path(__file__).parents[2] / "docs" / "trading" / "accounts.md"
-BLOCKS = re.findall(r"^```(\w*)\n(.+?)^```$", PAGE.read_text(), re.M | re.S)
-EXAMPLES = [text for language, text in BLOCKS if not language]
+EXAMPLES = Path(__file__).with_name("account_examples.txt").read_text().split("\n\n")
 LINE = re.compile(r"(?:(?P<broker>dora) for )?(?P<owner>\w+)(?:/(?P<number>\d+))? (?P<asked>.+)")
 ORDER = re.compile(r"(buy|sell)s (\d+) at (\d+)( apart)?")
 MODES = {"": SelfTrade.CANCEL_RESTING, " apart": SelfTrade.CANCEL_INCOMING_OWNER}

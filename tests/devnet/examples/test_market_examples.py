@@ -1,4 +1,7 @@
-"""The examples in these pages of the documentation come out as they are printed."""
+"""Each kind of market and order trades as its example in market_examples.txt says.
+
+An example begins with its market. `->` ends a block, and lists its trades and refusals.
+"""
 
 import re
 from pathlib import Path
@@ -12,16 +15,7 @@ from outcry.exchange.types.events import Filled
 from outcry.exchange.types.genesis import Market
 from tests.exchange.world import BASE, QUOTE, Trader, World, codes, place, sell
 
-DOCS = Path(__file__).parents[3] / "docs"
-PAGES = "trading/markets.md", "trading/orders.md"
-EXAMPLES = [
-    example
-    for page in PAGES
-    for language, example in re.findall(
-        r"^```(\w*)\n(.+?)^```$", (DOCS / page).read_text(), re.M | re.S
-    )
-    if not language
-]
+EXAMPLES = Path(__file__).with_name("market_examples.txt").read_text().split("\n\n")
 BLOCK_MS = 1_000
 LOT_UNITS = 1_000  # as in a real market, the fee for one lot is a whole unit
 CHANGE = re.compile(r"changes (?P<name>\w+) to (?P<size>\d+) at (?P<price>\d+)")

@@ -1,4 +1,7 @@
-"""The examples in docs/trading/fees.md come out as they are printed, on a new devnet."""
+"""A new devnet charges the fees of money_examples.txt, and has the tiers of docs/trading/fees.md.
+
+`->` ends a block and lists its fees, and `=>` shows a balance or a share of the fees.
+"""
 
 import re
 from collections.abc import Iterator
@@ -18,8 +21,7 @@ from tests.exchange.staking.staking_world import VALIDATORS, make_staking
 from tests.exchange.world import NETWORK, Trader, World, codes, make_genesis, place
 
 PAGE = (Path(__file__).parents[3] / "docs" / "trading" / "fees.md").read_text()
-BLOCKS = re.findall(r"^```(\w*)\n(.+?)^```$", PAGE, re.M | re.S)
-EXAMPLES = [text for language, text in BLOCKS if not language]
+EXAMPLES = Path(__file__).with_name("money_examples.txt").read_text().split("\n\n")
 XOM, USD = 0, 1
 FUNDS = "10000000"
 DAY_MS = 24 * 3_600_000
