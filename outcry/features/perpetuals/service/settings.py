@@ -32,15 +32,10 @@ Seconds = Annotated[int, msgspec.Meta(ge=1, le=7 * 86_400)]
 
 
 class ChainlinkFeed(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """An asset's entry under `[oracle.chainlink]`; see docs/feeds/chain-prices.md.
-
-    address      the feed's proxy
-    heartbeat_s  the longest time between its updates
-    quote        the asset in which it states the price
-    """
+    """An asset's entry under `[oracle.chainlink]`; see docs/feeds/chain-prices.md."""
 
     address: Address
-    """The feed's contract."""
+    """The feed's proxy contract."""
     heartbeat_s: Seconds
     """The feed's heartbeat: the longest time between two of its updates."""
     quote: Asset = USD
@@ -48,27 +43,19 @@ class ChainlinkFeed(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class UniswapPool(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """An asset's entry under `[oracle.uniswap]`: a pool of its `token` and the `quote`.
-
-    address        the pool
-    token          the asset's contract; a wrapped token counts as the asset
-    quote          the pool's other token
-    window_s       the time over which price and liquidity are averaged
-    depth_usd      the least purchase that raises its price by 2%, at its harmonic mean liquidity
-    deviation_ppm  how far the present price may be from the mean
-    idle_s         the greatest age of its newest observation
-    """
+    """An asset's entry under `[oracle.uniswap]`: a pool of its `token` and the `quote`."""
 
     address: Address
     """The pool's contract."""
     token: Address
-    """The asset's token."""
+    """The asset's token. A wrapped token counts as the asset."""
     quote: Asset
     """The asset that the other token of the pool stands for."""
     window_s: Annotated[int, msgspec.Meta(ge=60, le=3_600)] = 600
     """The time over which the price is averaged."""
     depth_usd: Annotated[int, msgspec.Meta(ge=1)] = 100_000
-    """A pool with less depth, in dollars, gives no price."""
+    """A pool with less depth, in dollars, gives no price. Its depth is the purchase that would
+    raise its price by 2%, at the harmonic mean of its liquidity."""
     deviation_ppm: Annotated[int, msgspec.Meta(ge=1_000, le=100_000)] = 15_000
     """A pool gives no price while its present one is further from the average."""
     idle_s: Seconds = 21_600
