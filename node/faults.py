@@ -277,7 +277,7 @@ class SnapshotOutdated(SnapshotInvalid, code="E518"):
 class ConfigInvalid(LocalFault, code="E430"):
     """`node.toml` cannot be read, or a setting is unknown or out of range."""
 
-    advice = "correct what the message names: see docs/operations/settings.md"
+    advice = "correct what the message names: see docs/reference/settings.md"
 
 
 class DirectoryInvalid(LocalFault, code="E439"):

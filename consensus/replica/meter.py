@@ -14,12 +14,14 @@ ROUNDS_KEPT_MAX = 64  # rounds whose proposals are remembered for their delay
 class RoundStatistics:
     """Rounds since start, seen from here.
 
-    certified         rounds that ended with a quorum certificate
-    timed_out         rounds that ended with a timeout certificate
-    quorum_delay_ms   from a proposal's arrival to its certificate: the last, the longest, and
-                      the sum over `certified_timed` rounds
-    missed_votes      by validator: certified rounds in which its vote did not come, even late
-    rounds_behind     by validator: how far its newest vote is behind the newest certificate
+    certified              rounds that ended with a quorum certificate
+    timed_out              rounds that ended with a timeout certificate
+    certified_timed        certified rounds whose quorum delay was measured
+    quorum_delay_ms_last   the time from the last proposal's arrival to its certificate
+    quorum_delay_ms_max    the longest time from a proposal's arrival to its certificate
+    quorum_delay_ms_total  the sum of these times over all measured rounds
+    missed_votes           by validator: certified rounds in which its vote did not come, even late
+    rounds_behind          by validator: how far its newest vote is behind the newest certificate
     """
 
     certified: int
@@ -36,9 +38,28 @@ class RoundStatistics:
 class ReplicaStatistics:
     """What the replica knows and did, at one instant.
 
-    `silent` says that nothing is signed for now; `passed_over` who does not lead at present.
-
-    clock_ahead_ms    this machine's clock before the median of the other validators' clocks
+    epoch               the present epoch
+    round               the present round
+    height              the height of the newest committed block
+    high_qc_round       the round of the newest quorum certificate
+    high_tc_round       the round of the newest timeout certificate
+    last_voted_round    the last round in which this validator voted
+    one_chain_round     the newest round of a certificate in a block that it voted for
+    leader              the index of the present round's leader
+    passed_over         the validators that do not lead at present
+    silent              1 while nothing is signed
+    tree_blocks         blocks in the replica's tree
+    pending_envelopes   reported envelopes that have no place yet
+    sequenced           envelopes that have got their place
+    waiting_for_report  envelopes that this validator has yet to report
+    votes               votes signed since start
+    proposals           proposals signed since start
+    timeouts            timeouts signed since start
+    checkpoint_height   the height of the newest checkpoint
+    evidence            proofs of double signing that this node holds
+    accused             validators that committed blocks prove to have signed twice
+    refused             messages refused since start, by code
+    clock_ahead_ms      this machine's clock before the median of the other validators' clocks
     """
 
     epoch: int

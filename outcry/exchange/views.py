@@ -209,13 +209,20 @@ class PoolView:
 
 @dataclass(frozen=True, slots=True)
 class ExchangeStatistics:
-    """What the exchange holds after its last block; `trades` counts those of all markets.
+    """What the exchange holds after its last block.
 
-    `waiting_actions` are commitments to orders of the next auctions, and what waits for these.
-    `deadlines` are the times at which orders end by themselves or accounts count as silent; some
-    have lost their meaning. `waiting_orders` do so outside the books. `leases` are files that
-    validators keep, `rooms` those of communities. `pauses` are in force after blocks have failed.
-    `held_withdrawals` exceed the daily limit of their token.
+    height               the height of the last executed block
+    accounts             accounts in the state
+    open_orders          orders in the books
+    trades               trades of all markets so far
+    waiting_withdrawals  withdrawals that wait for a rollup block
+    waiting_actions      commitments to orders of the next auctions, and what waits for these
+    deadlines            times at which orders end or accounts count as silent; some are obsolete
+    rollups              the number of the newest rollup block
+    waiting_orders       orders that wait outside the books
+    rooms                rooms of communities
+    pauses               pauses that are in force after blocks have failed
+    held_withdrawals     withdrawals that exceed the daily limit of their token
     """
 
     height: int

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 _CODE_SPAN = re.compile(r"(`[^`]+`)")
 _MARKUP = re.compile(r"[*<]|\](?=\()|(?<!\w)_(?=\w)")
 _PAGE = re.compile(r"\bdocs/([\w/-]+\.md)")
-_ROW = re.compile(r"^(\w+(?:, \w+)*)  +(?=\S)", re.MULTILINE)
+_ROW = re.compile(r"^(\w+(?:, \w+)*)(?:  +|\n +)(?=\S)", re.MULTILINE)
 
 
 def document(introduction: str, source: str, blocks: Iterable[str]) -> str:

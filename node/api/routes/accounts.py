@@ -99,7 +99,17 @@ async def list_own_trades(call: Call[OwnTradesQuery, Nothing]) -> OwnTrades:
 
 
 async def list_claims(call: Call[ClaimsQuery, Nothing]) -> Claims:
-    """An account's withdrawals. Errors: `ChainFault` while the EVM chain does not answer."""
+    """An account's withdrawals. Errors: `ChainFault` while the EVM chain does not answer.
+
+    The overview has up to 200 in each list. It prefers your own newest 64, then unpaid ones, your
+    own before large ones, then the newest paid ones, and dust last. If it leaves any out, its
+    `next` leads to the first page, so some come twice. A page's `limit` is for both lists together,
+    `dust=false` leaves out the dust that others have sent you, and a cursor is valid on every node.
+
+    The node reads each `state` from the chain; if the vault has a window, it can be a few seconds
+    old. During the window, `final_ms` is its expected end, and `payable` can turn back into
+    `committed` if others use up the allowance.
+    """
     query = call.parameters
     page = Page(query.limit or WITHDRAWALS_ITEMS_MAX, query.before, query.dust != "false")
     is_overview = query == ClaimsQuery(query.address)

@@ -46,7 +46,12 @@ class FillsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 async def list_fills(call: Call[FillsQuery, Nothing]) -> AccountFills:
-    """A page of an account's fills, whatever caused them. Errors: `UnknownMarket`."""
+    """A page of an account's fills, whatever caused them. Errors: `UnknownMarket`.
+
+    This joins trades, private trades and the margin's history, in one `market` or in all. A page
+    that ends with a whole block can be longer than `limit`. `isolated` includes subaccounts without
+    money, orders or a key, where an isolated position that has ended leaves its history.
+    """
     query, exchange = call.parameters, call.node.exchange
     address = unhexed(query.address)
     market = None if query.market is None else market_id(exchange, query.market)

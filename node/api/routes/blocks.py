@@ -110,7 +110,10 @@ async def list_blocks(call: Call[BlocksQuery, Nothing]) -> Blocks:
 
 
 async def read_block(call: Call[BlockQuery, Nothing]) -> BlockDetail:
-    """One block with its transactions. Errors: `NotFound`."""
+    """One block with its transactions. Errors: `NotFound`.
+
+    For further transactions, set `after` to the `position` of the last one.
+    """
     query, index = call.parameters, call.node.index
     await call.services.wait_recorded(query.height)
     row = await call.services.read(index.block, query.height)
@@ -134,6 +137,8 @@ async def read_block(call: Call[BlockQuery, Nothing]) -> BlockDetail:
 
 async def read_signed_events(call: Call[HeightQuery, Nothing]) -> SignedEventsView:
     """The blocks from a recent height up to the next state that validators sign.
+
+    For the rate limit, this counts as one more request for each 1,024 bytes of its blocks.
 
     Errors: `NotFound`, `TooManyRequests`.
     """

@@ -84,7 +84,10 @@ async def _wait_open(node: NodeInterface, room: str) -> None:
 
 
 async def list_messages(call: Call[MessagesQuery, Nothing]) -> Messages:
-    """A page of a room's messages. Errors: `UnknownRoom`, `UnknownCursor`."""
+    """A page of a room's messages. Errors: `UnknownRoom`, `UnknownCursor`.
+
+    For older ones, set `before` to the `cid` of the oldest message.
+    """
     query = call.parameters
     before = None if query.before is None else cid_bytes(query.before)
     await _wait_open(call.node, query.room)
@@ -115,7 +118,11 @@ def sealed_views(kept: Iterable[KeptMessage]) -> list[SealedView]:
 
 
 async def list_sealed(call: Call[SealedQuery, Nothing]) -> SealedMessages:
-    """What a private room holds; a room that nobody wrote to is empty."""
+    """What a private room holds; a room that nobody wrote to is empty.
+
+    To read on, set `since_ms` to the time of the last message, which comes again. Set `limit` above
+    120, as so many can have one time.
+    """
     query = call.parameters
     arguments = unhexed(query.room), moment(query.since_ms), query.limit
     kept = await call.services.read(call.node.chat.private_room, *arguments)

@@ -11,6 +11,11 @@ from outcry.settlement import artifacts
 
 
 async def read_directory(call: Call[Nothing, Nothing]) -> DirectoryView:
+    """Public addresses of other nodes and of the EVM chain.
+
+    Lists can be empty. Before you use a listed node, check that it has the same network id in `GET
+    /v1/status`.
+    """
     listed, chain_id = call.services.directory, call.node.genesis.exchange.chain_id
     chain, currency = listed.chain, listed.chain.currency
     return DirectoryView(
@@ -27,7 +32,13 @@ async def read_directory(call: Call[Nothing, Nothing]) -> DirectoryView:
 
 
 async def read_horizons(call: Call[Nothing, Nothing]) -> Horizons:
-    """Tell how far back each kind of history goes. Errors: `HistoryBehind`."""
+    """Tell how far back each kind of history goes. Errors: `HistoryBehind`.
+
+    `blocks` covers blocks and batches, and `orders` closed orders and the outcomes of envelopes.
+    `fills` covers trades, funding, liquidations, service payments, ended feeds, paid outcome
+    markets, and margin, liquidity, outcome and proven entries. `candles` covers candles, hourly
+    funding and cross-chain locks.
+    """
     read, index = call.services.read, call.node.index
     with reading_history():
         return Horizons(

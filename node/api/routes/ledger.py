@@ -8,7 +8,10 @@ from outcry.node.api.texts import unhexed
 
 
 async def read_ledger(call: Call[LedgerQuery, Nothing]) -> LedgerPage:
-    """A page of the ledger of an account's owner. An unknown address has an empty one."""
+    """A page of the ledger of an account's owner. An unknown address has an empty one.
+
+    Amounts are decimal. To read on, pass a page's `next` as `cursor`.
+    """
     query, node = call.parameters, call.node
     reader = PageReader(node.index, node.exchange, unhexed(query.address), query.cursor)
     await call.services.wait_recorded(reader.height)

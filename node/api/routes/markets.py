@@ -180,7 +180,11 @@ async def list_tokens(call: Call[Nothing, Nothing]) -> Tokens:
 
 
 async def list_markets(call: Call[Nothing, Nothing]) -> Markets:
-    """Spot markets only: programs of the first release take all that is here for one."""
+    """Spot markets only: programs of the first release take all that is here for one.
+
+    Perpetual markets are left out, so use the `id` of a market, not its place in the list. The
+    other routes and channels for market data and orders take their symbols too.
+    """
     exchange = call.node.exchange
     spot = [number for number, market in enumerate(exchange.markets) if not market.is_perpetual]
     return Markets(
@@ -217,7 +221,11 @@ def _market_view(exchange: Exchange, number: int) -> MarketView:
 
 
 async def read_book(call: Call[BookQuery, Nothing]) -> BookView:
-    """The best levels of a market's book. Errors: `UnknownMarket`."""
+    """The best levels of a market's book. Errors: `UnknownMarket`.
+
+    `depth` is the number of levels on each side. A book includes the market's liquidity pool.
+    Beyond its best 100 levels, it has the pool's lots in ever wider steps, each at its worst price.
+    """
     query, exchange = call.parameters, call.node.exchange
     market = market_id(call.node.exchange, query.symbol)
     async with call.services.allowance.computing_depth(call.client):
@@ -239,7 +247,11 @@ async def read_book(call: Call[BookQuery, Nothing]) -> BookView:
 
 
 async def list_trades(call: Call[TradesQuery, Nothing]) -> Trades:
-    """A page of a market's trades. Errors: `UnknownMarket`."""
+    """A page of a market's trades. Errors: `UnknownMarket`.
+
+    Trades are numbered from 1 without gaps, so `before` and `limit` select exactly those that a
+    stream has missed.
+    """
     query = call.parameters
     market = market_id(call.node.exchange, query.symbol)
     rows = await call.read_page(call.node.index.trades, market)
@@ -257,7 +269,16 @@ async def recorded_span(
 
 
 async def list_candles(call: Call[CandlesQuery, Nothing]) -> Candles:
-    """A market's candles. Errors: `UnknownMarket`, `BadRequest`."""
+    """A market's candles. Errors: `UnknownMarket`, `BadRequest`.
+
+    Intervals are in UTC, and weeks begin on Monday. A node keeps all candles: to read further back,
+    set `to` to the start of your oldest one, until the list is empty.
+
+    With `gapless`, each interval from the market's first trade to the newest block has a candle.
+    One without trades has the previous close as all its prices, and so has one that the node has
+    missed. A candle closes with the first block after its interval, which can take 20 seconds if
+    the network rests.
+    """
     query, index = call.parameters, call.node.index
     market = market_id(call.node.exchange, query.symbol)
     from_ms, to_ms = await recorded_span(call.services, query.from_ms, query.to_ms)

@@ -59,7 +59,17 @@ class OrdersQuery(PageQuery, frozen=True):
 
 
 async def read_order(call: Call[OrderQuery, Nothing]) -> OrderView:
-    """One merged order. Errors: `UnknownMarket`, `NoSuchOrder`, `BadRequest`."""
+    """One merged order. Errors: `UnknownMarket`, `NoSuchOrder`, `BadRequest`.
+
+    The exchange gives a stop or an exit a new number when it is triggered. This route merges those
+    orders, so that you need only the first number. The terms are as you sent them, and `filled`,
+    `quote_volume` and `fee` are the totals under all numbers. A reduce-only stop can be `filled`
+    with less than its `size`. A signed cancellation needs the `current` number or the client id. A
+    replacement is an order of its own.
+
+    An order that was rejected at once is not found (E007): ask for its envelope instead. A node
+    that joined from a snapshot cannot merge stops that were triggered before.
+    """
     query, node = call.parameters, call.node
     address, market = unhexed(query.address), market_id(node.exchange, query.market)
     if (query.order is None) == (not query.client_id):
@@ -85,6 +95,13 @@ def _find_waiting(
 
 async def list_orders(call: Call[OrdersQuery, Nothing]) -> Orders:
     """A page of an account's orders.
+
+    The `status` open selects the orders in the book, and all adds those that have left it. For
+    `from` and `to`, an order counts by the time at which it was placed.
+
+    While the node's history is unavailable, open orders come from the books if they fit on one
+    page, with zeros for `envelope`, `height`, `position`, `time_ms`, `traded`, `quote_volume` and
+    `fee`.
 
     Errors: `UnknownMarket`. An account without orders has none; that is no error.
     """

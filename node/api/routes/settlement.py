@@ -66,7 +66,10 @@ async def list_rollups(call: Call[RollupsQuery, Nothing]) -> Rollups:
 
 
 async def read_rollup(call: Call[RollupQuery, Nothing]) -> RollupDetail:
-    """One rollup block with its withdrawals. Errors: `NotFound`."""
+    """One rollup block with its withdrawals. Errors: `NotFound`.
+
+    For further withdrawals, set `after` to the `leaf` of the last one.
+    """
     query, index = call.parameters, call.node.index
     row = await call.services.read(index.rollup, query.number)
     if row is None:

@@ -2,6 +2,10 @@
 
 If a worker ends or hangs, its streams are lost. Their clients connect again, which starts another
 one. A worker without streams ends after a while.
+
+Workers exist so that the main process sends each update once to each of them, however many
+subscribers they have. Streams, subscriptions and rates are counted for the whole node, and the
+limits on bytes apply to each process.
 """
 
 import socket

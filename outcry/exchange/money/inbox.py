@@ -31,10 +31,12 @@ REQUESTS_PER_BLOCK_ITEMS_MAX = 16  # what is behind them waits for the next bloc
 
 @dataclass(frozen=True, slots=True)
 class InboxStatistics:
-    """Entries consumed, and the most that one validator reported beyond them.
+    """The progress through the vault's inbox.
 
-    `refused` counts observations that did not chain, `early`
-    those cut off because they went too far ahead.
+    consumed  entries that the exchange has consumed
+    waiting   the most entries that one validator has reported beyond those
+    refused   observations that did not chain
+    early     observations that were cut off because they went too far ahead
     """
 
     consumed: int

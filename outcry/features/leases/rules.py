@@ -89,7 +89,13 @@ class LeasedFile:
 
 @dataclass(frozen=True, slots=True)
 class LeaseStatistics:
-    """Files that are kept now, and their bytes; and those of them that cost nothing."""
+    """The leases in force.
+
+    files       files that validators keep now
+    bytes       the size of these files
+    free_files  kept files that cost nothing
+    free_bytes  the size of the files that cost nothing
+    """
 
     files: int
     bytes: int

@@ -1,4 +1,4 @@
-"""What operators are given agrees with itself: dashboard, alerts and their description."""
+"""What operators are given agrees with itself: the dashboard and the alerts."""
 
 import re
 from pathlib import Path
@@ -22,7 +22,6 @@ from outcry.p2p import Limits
 FOLDER = Path(__file__).resolve().parents[3] / "docs" / "operations"
 DASHBOARD = dashboard()
 ALERTS = yaml.safe_load((FOLDER / "alerts.yml").read_text())
-PAGE = (FOLDER / "monitoring.md").read_text()
 PANELS = [panel for panel in DASHBOARD["panels"] if panel["type"] != "row"]
 RULES = [rule for group in ALERTS["groups"] for rule in group["rules"]]
 ROWS = {
@@ -95,27 +94,6 @@ def test_alerts_have_names_of_their_own():
     assert len(set(found)) == len(found)
 
 
-def section(title):
-    """The cells of a table's rows, below a heading of the page."""
-    text = PAGE.partition(f"\n## {title}\n")[2].partition("\n## ")[0]
-    rows = [line.strip("| ").split(" | ") for line in text.splitlines() if line.startswith("| ")]
-    return rows[1:]
-
-
-def test_every_alert_is_on_the_page_and_no_other():
-    assert [row[0].strip("`") for row in section("Alerts")] == [rule["alert"] for rule in RULES]
-
-
-def test_every_panel_is_on_the_page_in_its_row_and_no_other():
-    rows = {}
-    for panel in DASHBOARD["panels"]:
-        if panel["type"] == "row":
-            rows[panel["title"]] = below = []
-        else:
-            below.append(panel["title"])
-    assert {row: panels.split(", ") for row, panels, *_ in section("Dashboard")} == rows
-
-
 def test_texts_of_alerts_have_the_limits_of_the_program():
     """The figures in what an operator reads when an alert rings."""
     texts = {rule["alert"]: rule["annotations"]["description"] for rule in RULES}
@@ -163,9 +141,3 @@ def test_a_threshold_is_drawn_where_its_alert_rings():
         assert line in numbers, panel["title"]
         checked += 1
     assert checked > 0
-
-
-def test_the_links_of_the_description_lead_somewhere():
-    links = re.findall(r"\]\(([^)#]+)\)", PAGE)
-    assert links
-    assert [link for link in links if not (FOLDER / link).exists()] == []

@@ -19,7 +19,10 @@ SHOWN_REWARDS_MAX: Final = 1_000  # of one sponsor; further ones are listed only
 
 
 async def list_liquidity_pools(call: Call[Nothing, Nothing]) -> responses.LiquidityPools:
-    """All pools, also those that were never used."""
+    """All pools, also those that were never used.
+
+    Roots of prices and amounts of liquidity exceed 64 bits, and are always strings.
+    """
     exchange = call.node.exchange
     amm, books = exchange.context.the(Amm), filter(views.has_pool, exchange.engine.books)
     async with call.services.allowance.computing_depth(call.client):
@@ -51,7 +54,11 @@ async def list_pool_statistics(call: Call[Nothing, Nothing]) -> responses.PoolSt
 
 
 async def list_depths(call: Call[DepthsQuery, Nothing]) -> responses.MarketDepths:
-    """The depths of several markets after one block. Errors: `UnknownMarket`, `NoLiquidityPool`."""
+    """The depths of several markets after one block. Errors: `UnknownMarket`, `NoLiquidityPool`.
+
+    `markets` are ids, such as 0,4,5. No route takes an amount or a side, because the node could
+    trade ahead of you. A market is left out while it waits for an auction.
+    """
     exchange, markets = call.node.exchange, set(map(int, call.parameters.markets.split(",")))
     markets.difference_update(exchange.context.restricted)  # most could not take such a route
     pools = exchange.context.the(Amm).pools
@@ -85,7 +92,17 @@ async def read_liquidity(call: Call[AccountQuery, Nothing]) -> responses.Account
 async def list_liquidity_entries(
     call: Call[LiquidityHistoryQuery, Nothing],
 ) -> responses.LiquidityHistory:
-    """A page of an account's transfers to and from pools."""
+    """A page of an account's transfers to and from pools.
+
+    The channel `account` has `liquidity_added`, `reward_funded`, `converted`, `flash_loan_taken`,
+    `flash_loan_repaid`, `liquidity_removed` and `pool_transfer` as events of the type `other`.
+
+    The `reason` of a removal is `removed`, `filled` (a range order), `displaced` (by larger
+    positions), `closed` (its market or account) or `withdrawn` (through the vault). That of a
+    transfer or an entry is `principal`, `fees`, `rewards`, `cover`, `move` (of the pool's price),
+    `reward_funding`, `cover_funding` or `forfeit`. The history also has a filled ticket's `shares`
+    and `ticket_fee`.
+    """
     query, node = call.parameters, call.node
     rows = await call.services.read(
         node.index.page, ENTRIES_OF_ACCOUNT, (unhexed(query.address),), query.limit, query.before

@@ -58,6 +58,11 @@ def _read_secret(path: Path) -> bytes:
 
 
 async def list_ice_servers(call: Call[Nothing, Nothing]) -> IceServers:
+    """The STUN and TURN servers for calls.
+
+    Anybody can get a TURN credential here. It opens relays for 10 minutes, and each client address
+    is one TURN user.
+    """
     return call.node.service(CallServers).for_client(call.client, int(time.time()))
 
 

@@ -24,7 +24,12 @@ RELAY_BYTES_MAX: Final = 4_096  # a larger body: E413
 
 
 async def list_solvers(call: Call[queries.SolversQuery, Nothing]) -> responses.SolverList:
-    """A page of the solvers with a bond, or one solver."""
+    """A page of the solvers with a bond, or one solver.
+
+    Quotes, messages and locks travel as msgpack in hex, which `viewer.crosschain` decodes and
+    checks. A trader picks a quote here, and sends a `RelayedRequest` to `POST /v1/crosschain/relay`
+    of any node. A deposit needs no account.
+    """
     query, now_ms = call.parameters, call.node.time_ms()
     if (locks := call.node.exchange.context.get(Locks)) is None:
         return responses.SolverList(now_ms, 0, 0, [], None)
@@ -64,14 +69,23 @@ async def _find_lock(call: Call[queries.LockQuery, Nothing], lock_id: bytes) -> 
 
 
 async def prove_lock(call: Call[queries.LockProofQuery, Nothing]) -> responses.LockProofView:
-    """A lock in a signed state. Errors: `UnknownLock`."""
+    """A lock in a signed state. Errors: `UnknownLock`.
+
+    Verify this before you pay or take. Validators sign each block that changes a lock, and once the
+    network has a solver, the first block of each second. A lock that the exchange has forgotten has
+    no proof (E031), but nodes that have seen it keep it, with its share.
+    """
     proofs, table = call.node.service(CrosschainService).proofs, _table(call)
     find = partial(table.placed, unhexed(call.parameters.lock))
     return responses.LockProofView(*await proofs.prove(table.tree, find, _since_ms(call)))
 
 
 async def prove_absence(call: Call[queries.LockProofQuery, Nothing]) -> responses.LockProofView:
-    """The gap that has an id, or that ends with it if the lock exists. Errors: `UnknownLock`."""
+    """The gap that has an id, or that ends with it if the lock exists. Errors: `UnknownLock`.
+
+    Before you give up a request, verify this for a time after its expiry: the id must lie strictly
+    inside the gap.
+    """
     proofs, table = call.node.service(CrosschainService).proofs, _table(call)
     find = partial(table.gap_below, unhexed(call.parameters.lock))
     return responses.LockProofView(*await proofs.prove(table.gaps, find, _since_ms(call)))
@@ -123,7 +137,11 @@ def _stored(row: LockRow) -> SwapLock:
 async def list_solver_requests(
     call: Call[queries.SolverRequestsQuery, Nothing],
 ) -> responses.SolverRequests:
-    """A page of a solver's requests, once there is one or the wait is over."""
+    """A page of a solver's requests, once there is one or the wait is over.
+
+    The solver polls this on any node, and opens the lock or relays a `RelayedRefusal`. Any node can
+    change `address_proof`, so a solver must ignore a copy with a wrong one, and not refuse it.
+    """
     query, mailbox = call.parameters, call.node.service(CrosschainService).mailbox
     solver, until_s = unhexed(query.address), trio.current_time() + query.wait_ms / 1_000
     while True:
@@ -139,6 +157,14 @@ async def list_solver_requests(
 
 async def relay_message(call: Call[Nothing, queries.RelayBody]) -> responses.RelayReceipt:
     """Pass a message on to all nodes.
+
+    A node relays a request if it is signed (E059), has not expired (E032), fits a current quote
+    (E058), and if a withdrawal is covered (E105). It keeps the request for 60 seconds, and anybody
+    can read it.
+
+    In a second, it takes 5 requests of a client, 10 of a trader, 25 of a node, and 100 each of all
+    validators and of all other nodes. More get E429, or are not forwarded; no request displaces
+    another. If no answer comes, send yours to a validator or to the solver's node.
 
     Errors: `NotReady`, `LocksSuspended`, and those of `SwapRelay.post`.
     """

@@ -67,7 +67,11 @@ async def list_feed_reports(call: Call[queries.FeedQuery, Nothing]) -> responses
 
 
 async def prove_feed(call: Call[queries.FeedQuery, Nothing]) -> responses.FeedProofView:
-    """A feed in a signed state. Errors: `UnknownFeed`."""
+    """A feed in a signed state. Errors: `UnknownFeed`.
+
+    If the node has no signed root with the feed yet, it wakes the network and waits, or fails with
+    E491. A feed that has left the state has no proof (E314).
+    """
     _feeds(call)
     return await call.node.service(FeedProofs).prove(call.parameters.feed)
 

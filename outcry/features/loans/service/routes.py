@@ -32,6 +32,15 @@ def _loans_of(exchange: Exchange) -> Loans:
 
 
 async def read_loans(call: Call[Nothing, Nothing]) -> responses.LoansView:
+    """The lenders, and the prices of collateral.
+
+    The answer has no proof. Index and prices are in 2^-32 units of the lent token. Owners read
+    their positions from the pool's log, and send a `Deal` like a payment. Without loans, these
+    routes answer E133.
+
+    The channel `account` has `bid_set`, `pledges_bought`, `round_held` and `finder_rewarded` as
+    events of the type `other`.
+    """
     exchange = call.node.exchange
     loans, tokens = _loans_of(exchange), exchange.genesis.tokens
     terms, sale, watch_key = loans.terms, loans.sale, loans.watch.public

@@ -57,6 +57,15 @@ async def read_bundle_document(call: Call[BundleQuery, Nothing]) -> Response:
 async def read_bundled_file(call: Call[BundledFileQuery, Nothing]) -> Response:
     """Return a picture or an attachment of a bundle.
 
+    A bundle has the document and the files of a listing, a bought revision or a profile. The index
+    counts thumbnail, pictures and attachments, from 0, and caches can keep an answer for 24 hours.
+    Sealed notes and deliveries come from `GET /v1/files/{cid}`.
+
+    A picture is served only if its header says JPEG, PNG or WebP, no animation, and at most 4,096
+    pixels each way. Without premium, a listing shows 12 of them. Others answer E404. Other
+    attachments are downloads with names in ASCII, and an unusual ending becomes `.bin`. A file that
+    differs from its CID answers E395; for a large one the connection ends early.
+
     Errors: `BundledFileDiffers`, `TooManyRequests`, `NotReady`, and those of `_resolve`.
     """
     node, index = call.node, call.parameters.index

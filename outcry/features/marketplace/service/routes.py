@@ -30,7 +30,13 @@ SCANNED_ITEMS_MAX: Final = 5_000  # purchases for one page; then it is short, an
 
 
 async def read_shop(call: Call[Nothing, Nothing]) -> responses.ShopView:
-    """Return the categories, bonds and prices. Shipping needs these, also without a catalog."""
+    """Return the categories, bonds and prices. Shipping needs these, also without a catalog.
+
+    Without a marketplace, its routes answer E393. While a node reads its catalog, searches and
+    files answer E394, and listings and purchases come without texts. The operator's deny list takes
+    a listing out of searches, and its page and files answer E841. Denied titles of purchases and
+    texts of reviews are empty, and a denied profile is null.
+    """
     market, tokens = marketplace_of(call.node), call.node.exchange.context.tokens
     counts: dict[str, int] = {}
     with suppress(CatalogBehind):
@@ -79,6 +85,10 @@ async def read_purchase(call: Call[ShopNumberQuery, Nothing]) -> responses.Purch
 
 
 async def list_purchases(call: Call[PurchasesQuery, Nothing]) -> responses.PurchaseList:
+    """An owner's purchases, sales and cases.
+
+    Set `before` to the answer's `next` until that is null, also after an empty page.
+    """
     market, query = marketplace_of(call.node), call.parameters
     address = unhexed(query.address)
 
@@ -98,6 +108,10 @@ async def list_purchases(call: Call[PurchasesQuery, Nothing]) -> responses.Purch
 
 
 async def list_reviews(call: Call[ReviewsQuery, Nothing]) -> responses.ReviewList:
+    """The reviews that an owner has got.
+
+    Set `before` to the answer's `next` until that is null, also after an empty page.
+    """
     purchases, query = marketplace_of(call.node).purchases, call.parameters
     address = unhexed(query.address)
 

@@ -25,6 +25,19 @@ from outcry.primitives.text.wording import suggestion
 async def search_listings(call: Call[ListingSearch, Nothing]) -> ListingCards:
     """Return a page of matching listings.
 
+    Each of the first 12 `words` must be in title, tags or description. Case and accents do not
+    matter, and no sign is an operator. A term of 3 or more letters also finds words that begin with
+    it, and an English noun is found in singular and plural. Chinese, Japanese, Korean and Thai are
+    found anywhere in a text.
+
+    The bounds of the price are for the cheapest variant in stock. `destination` is a country that a
+    shipping option serves; a listing without options serves all. A seller without a score fails
+    `stars_min`. With `seller` you get all open listings of that owner, with an empty `title` if the
+    node cannot get a document; other searches leave such listings out.
+
+    The `order` best has those in stock first, then those with the words in the title, then the
+    newest. Featured listings that match come first, except in a seller's list.
+
     Errors: `NoMarketplace`, `BadRequest`, `UnknownToken`, `ShareUsed`, `CatalogBehind`.
     """
     node, search, service = call.node, call.parameters, call.node.service(CatalogService)

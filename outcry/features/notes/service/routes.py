@@ -47,11 +47,19 @@ class OneSpend(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 async def read_pool(call: Call[Nothing, Nothing]) -> PoolView:
+    """The pool of private notes, and this node's relayer.
+
+    No route of the pool asks who you are, but the node sees your IP address. Without an open pool,
+    the others answer E120.
+    """
     return call.node.service(Pool).view()
 
 
 async def list_entries(call: Call[EntriesQuery, Nothing]) -> Response:
     """A `PoolPage` in msgpack: hex would double what every wallet has to fetch.
+
+    The answer is a map of `first`, `total` and `entries`, each entry as its bytes. Nodes never
+    prune the log. A node could invent entries: docs/programming/api.md says how to verify them.
 
     Errors: `PoolClosed`, `TooManyRequests`.
     """
@@ -62,6 +70,14 @@ async def list_entries(call: Call[EntriesQuery, Nothing]) -> Response:
 
 async def carry_spend(call: Call[Nothing, OneSpend]) -> CarriedView:
     """Relay a client's private payment, loan operation or fund trade with this node's account.
+
+    A proof names its relayer, so read `carrier` in `GET /v1/pool` before you prove. The node checks
+    all that a block would check, and refuses with the same codes, or with E160 to E165.
+
+    If an answer gets lost, send the same spend again: while it is on its way, you get the same
+    answer. `GET /v1/envelopes/{id}` shows whether the action at `position` was rejected, and then
+    you can send it again too. A refusal does not prove that a node has thrown the spend away. Only
+    a height above its `last_valid` does.
 
     Errors: `BadRequest`, `TooManyRequests`, and those of
     `features.notes.service.relayer.Relayer.carry`.
@@ -78,6 +94,8 @@ async def carry_spend(call: Call[Nothing, OneSpend]) -> CarriedView:
 
 async def read_keys(call: Call[Nothing, Nothing]) -> Response:
     """Stream the file of proving keys.
+
+    Compare its SHA-256 with `keys.proving` in `GET /v1/pool`.
 
     Errors: `PoolClosed`, `NotFound`, `TooManyRequests`, `NotReady`.
     """

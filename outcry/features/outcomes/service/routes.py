@@ -37,7 +37,17 @@ async def read_outcome_terms(call: Call[Nothing, Nothing]) -> responses.OutcomeT
 
 
 async def list_outcomes(call: Call[queries.OutcomesQuery, Nothing]) -> responses.OutcomeList:
-    """A page of the markets in the state, or of the paid ones in the index."""
+    """A page of the markets in the state, or of the paid ones in the index.
+
+    Prices are hundredths of the margin token, and sizes are contracts. A market is `open`, then
+    `closed` while it waits for its feed, `decided` while operators can still void its `result`,
+    `paying` once that is final or void, and at last `paid`. A network without outcome markets has
+    empty lists, and refuses `GET /v1/outcome-terms` with E382.
+
+    The channel `account` has `outcome_opened`, `outcome_placed`, `outcome_filled`,
+    `outcome_order_closed`, `outcome_paid` and `outcome_ended` as events of the type `other`. Books
+    and feeds have no channel, so poll their routes.
+    """
     query, exchange = call.parameters, call.node.exchange
     if (outcomes := exchange.context.get(Outcomes)) is None:
         return responses.OutcomeList([])

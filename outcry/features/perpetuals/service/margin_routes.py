@@ -146,6 +146,8 @@ def _check_figures(after: Margin) -> None:
 async def read_margins(call: Call[AccountQuery, Nothing]) -> responses.OwnMargins:
     """The margins of an account and its isolated subaccounts.
 
+    To be warned of a liquidation, subscribe to the channel `margin` and watch `health`.
+
     Errors: `NotPerpetual`, `UnknownAccount`.
     """
     return own_margins(call.node.exchange, unhexed(call.parameters.address))
@@ -154,8 +156,11 @@ async def read_margins(call: Call[AccountQuery, Nothing]) -> responses.OwnMargin
 async def list_margin_entries(call: Call[MarginHistoryQuery, Nothing]) -> responses.MarginHistory:
     """A page of an account's margin history.
 
+    Funding appears when it is settled for the account, which can be many instalments at once.
+
     Errors: `NotPerpetual` and `UnknownMarket`, for a `market`. An account without entries has
-    none; that is no error."""
+    none; that is no error.
+    """
     query, node = call.parameters, call.node
     market = None if query.market is None else perpetual_id(node.exchange, query.market)
     address = unhexed(query.address)
@@ -167,6 +172,10 @@ async def list_margin_entries(call: Call[MarginHistoryQuery, Nothing]) -> respon
 
 async def read_preview(call: Call[PreviewQuery, Nothing]) -> responses.PreviewView:
     """Preview an account's margin after an order.
+
+    This assumes that the order is filled whole, and places nothing. If the order would be refused,
+    the answer has that `refusal` beside the figures. The route itself refuses only if there are no
+    figures, such as before a market's first price.
 
     Errors: `NotPerpetual`, `UnknownMarket`, `UnknownAccount`, `PriceUncertain`,
     `LeverageTooHigh`, `PositionTooLarge`; if isolated `IsolationRefused`, `InsufficientFunds`.

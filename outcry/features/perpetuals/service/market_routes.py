@@ -119,7 +119,11 @@ def _insurance(exchange: Exchange) -> responses.InsuranceView:
 
 
 async def list_perpetuals(call: Call[Nothing, Nothing]) -> responses.Perpetuals:
-    """A network without any has none; that is no error."""
+    """A network without any has none; that is no error.
+
+    In a network without perpetual markets, this list, that of `GET /v1/oracle` and the margin's
+    history are empty. The other routes refuse with E219, as they do for a spot market's symbol.
+    """
     exchange = call.node.exchange
     found = [] if exchange.perpetuals is None else exchange.perpetuals.markets()
     return responses.Perpetuals(
@@ -155,7 +159,11 @@ async def list_liquidations(call: Call[PerpetualHistoryQuery, Nothing]) -> respo
 
 
 async def read_insurance(call: Call[Nothing, Nothing]) -> responses.InsuranceView:
-    """As of a recent block, whose height it tells. Errors: `NotPerpetual`."""
+    """As of a recent block, whose height it tells. Errors: `NotPerpetual`.
+
+    The count takes long, so a node gives everybody the same answer for at least a second. The
+    insurance fund's share of each fee has no event of its own.
+    """
     exchange = call.node.exchange
     recent = call.node.service(PerpetualsService).insurance
     return recent.get(exchange.height, partial(_insurance, exchange))

@@ -24,7 +24,11 @@ _INSTALMENTS_PER_RATE: Final = 8 * MINUTES
 
 
 async def list_price_candles(call: Call[queries.PriceCandlesQuery, Nothing]) -> Candles:
-    """Candles of a mark or an index. Errors: `NotPerpetual`, `UnknownMarket`, `BadRequest`."""
+    """Candles of a mark or an index. Errors: `NotPerpetual`, `UnknownMarket`, `BadRequest`.
+
+    These include each second's price, have no volume, and are never pruned. They lack the time in
+    which the node ran release 0.3 or older.
+    """
     query, node = call.parameters, call.node
     market = perpetual_id(node.exchange, query.symbol)
     series = price_series(market, query.price)
@@ -36,7 +40,10 @@ async def list_price_candles(call: Call[queries.PriceCandlesQuery, Nothing]) -> 
 
 
 async def list_funding_hours(call: Call[queries.PerpetualSeriesQuery, Nothing]) -> FundingHours:
-    """The funding of past hours. Errors: `NotPerpetual`, `UnknownMarket`, `BadRequest`."""
+    """The funding of past hours. Errors: `NotPerpetual`, `UnknownMarket`, `BadRequest`.
+
+    These are never pruned, but lack the time in which the node ran release 0.3 or older.
+    """
     query, index, read = call.parameters, call.node.index, call.services.read
     market = perpetual_id(call.node.exchange, query.symbol)
     from_ms, to_ms = await recorded_span(call.services, query.from_ms, query.to_ms)

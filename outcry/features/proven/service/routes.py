@@ -27,7 +27,23 @@ Row = TypeVar("Row", bound=NamedTuple)
 
 
 async def read_proven(call: Call[Nothing, Nothing]) -> responses.ProvenStatus:
-    """The state that the validators operate. If there is none, that is no error."""
+    """The state that the validators operate. If there is none, that is no error.
+
+    Each of the `earlier` states has the `height` up to which rows of the history are its own.
+    Accounts and single orders are always those of the present state. If none is operated, owners
+    have empty lists, and books and trades are refused with E787. A proven market can have the
+    symbol of a signed one, but shares no route or channel with it.
+
+    A `block` is a serial, which is never used again. An `order` is its rank, `fence * 2^32 +
+    number`, which can exceed 2^53. Tokens go by their ids in `GET /v1/tokens`. Each trade, fill and
+    movement has the `state` of its block: `matched`, `committed`, `proved`, `final` or `void`. To
+    follow states, ask again whenever the channel `proven` has an update.
+
+    The owner's channel `account` has `proven_placed`, `proven_filled`, `proven_closed`,
+    `proven_moved`, `proven_key_set` and `proven_voided` as events of the type `other`. The `orders`
+    of the last are one text, separated by commas. If the terms do not list a `token`, that field is
+    left out.
+    """
     pin = await call.services.read(call.node.index.pins.get, SNAPSHOT_PIN)
     async with call.services.allowance.computing_depth(call.client):
         status = views.status_view(call.node.exchange, call.node.time_ms())
@@ -53,7 +69,11 @@ async def list_proven_trades(
 
 
 async def list_proven_candles(call: Call[queries.ProvenCandlesQuery, Nothing]) -> Candles:
-    """A page of a market's candles. Errors: `NoProvenState`, `UnknownMarket`."""
+    """A page of a market's candles. Errors: `NoProvenState`, `UnknownMarket`.
+
+    A trade counts once it is matched, also if it becomes void. Trades that the node recorded under
+    release 0.3 are missing, and a market that gets another lot or tick begins anew.
+    """
     query = call.parameters
     market = views.find_market(call.node.exchange, query.symbol)
     page = query.interval, query.limit, query.to
@@ -75,7 +95,10 @@ async def read_proven_statistics(
 async def list_proven_accounts(
     call: Call[queries.ProvenAccountsQuery, Nothing],
 ) -> responses.ProvenAccounts:
-    """A page of an owner's accounts. An unknown owner has none; that is no error."""
+    """A page of an owner's accounts. An unknown owner has none; that is no error.
+
+    If the state is `closed`, balances stay listed even after you have taken them out.
+    """
     query, exchange = call.parameters, call.node.exchange
     async with call.services.allowance.computing_depth(call.client):
         ledger, end = views.ledger_of(exchange), query.offset + query.limit
@@ -88,7 +111,11 @@ async def list_proven_accounts(
 async def list_proven_orders(
     call: Call[queries.ProvenOrdersQuery, Nothing],
 ) -> responses.ProvenOrders:
-    """A page of an owner's orders."""
+    """A page of an owner's orders.
+
+    A node that has joined from a snapshot lists the orders that were open then with a `time_ms` of
+    0. It lacks their earlier fills, and counts those as `filled` even if the order becomes `void`.
+    """
     query = call.parameters
     rows = await _page(call, tables.ORDERS_OF_OWNER[query.status], unhexed(query.address))
     return responses.ProvenOrders([history.order_view(row) for row in rows])

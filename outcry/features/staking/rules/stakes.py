@@ -73,9 +73,16 @@ def _with_release_times(sections: Mapping[str, Section]) -> StakesRecord:
 
 @dataclass(frozen=True, slots=True)
 class StakingStatistics:
-    """What is staked after the last block, in units of the stake token.
+    """What is staked after the last block.
 
-    `pool` are fees that wait to be paid, by token.
+    epoch          the present epoch
+    registrations  registered validators
+    leaving        registered validators that are leaving
+    jailed         registered validators that are jailed
+    bonded         units of the stake token that are bonded
+    unbonding      units of the stake token that are unbonding
+    reserve        units of the stake token in the reserve for rewards
+    pool           fees that wait to be paid, by token
     """
 
     epoch: int

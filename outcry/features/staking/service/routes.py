@@ -61,6 +61,8 @@ async def read_sealing(call: Call[SealingQuery, Nothing]) -> SealingView:
 async def list_evidence(call: Call[EvidenceQuery, Nothing]) -> Contradictions:
     """The proofs that validators signed twice, newest first.
 
+    For the whole list, set `limit` to 256.
+
     Errors: `NoStaking`.
     """
     return Contradictions(call.node.service(Validators).proofs()[: call.parameters.limit])

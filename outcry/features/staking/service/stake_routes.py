@@ -25,12 +25,19 @@ def _electorate(node: NodeInterface) -> Electorate:
 
 
 async def read_staking(call: Call[Nothing, Nothing]) -> StakingView:
-    """The terms and totals of staking. Errors: `NoDelegation`."""
+    """The terms and totals of staking. Errors: `NoDelegation`.
+
+    In a network without staking, the routes below this path answer E992.
+    """
     return _electorate(call.node).overview
 
 
 async def list_stakes(call: Call[StakesQuery, Nothing]) -> ValidatorStakes:
-    """A page of all validators. Errors: `NoDelegation`."""
+    """A page of all validators. Errors: `NoDelegation`.
+
+    Use this to find all validators. The `sort` by stake includes what is delegated, and `next` is
+    the `offset` of the following page.
+    """
     return _electorate(call.node).page(call.parameters)
 
 

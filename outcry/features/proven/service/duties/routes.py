@@ -16,7 +16,12 @@ PART_BYTES: Final = 1 << 18
 
 
 async def read_exit_key(call: Call[Nothing, Nothing]) -> Response:
-    """Stream the file. Errors: `ExitKeyNotServed`, `TooManyRequests`, `NotReady`."""
+    """Stream the file. Errors: `ExitKeyNotServed`, `TooManyRequests`, `NotReady`.
+
+    You need it to leave contracts of version 1 without the validators. For those, store it before
+    your first deposit, and compare its SHA-256 with that in the contract `Verifier`. If the node
+    lacks it, you get E887.
+    """
     with ExitStack() as held:
         held.enter_context(call.services.files.take(call.client))
         content = await call.node.service(ProvenDuties).exit_key()
