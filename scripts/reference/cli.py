@@ -54,8 +54,9 @@ def page() -> str:
 def walk(command: Any, path: str) -> Iterator[tuple[str, Any]]:
     """Yield a command and all below it that its help shows, each with the words that call it."""
     yield path, command
-    for name, below in getattr(command, "commands", {}).items():
-        if not below.hidden:
+    context = typer.Context(command)
+    for name in command.list_commands(context) if hasattr(command, "commands") else ():
+        if not (below := command.get_command(context, name)).hidden:
             yield from walk(below, f"{path} {name}")
 
 
