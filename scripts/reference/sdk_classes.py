@@ -16,6 +16,26 @@ from scripts.reference.markdown import names, paragraphs
 from scripts.reference.schemas import object_link
 from scripts.sdk import NAME, imports_of, methods
 
+MODULES = {  # what programs may import beside the names of `outcry` itself
+    "outcry.devnet.layout": ["Layout"],
+    "outcry.devnet.steering": ["set_fault", "shock", "steer"],
+    "outcry.features.credentials.lib.holder": ["HeldCredential"],
+    "outcry.features.marketplace.client": ["DraftVariant", "ListingDraft"],
+    "outcry.features.states.holder.folder": ["StateFolder", "kept_states"],
+    "outcry.features.states.holder.holder": ["StateHolder"],
+    "outcry.features.states.settlement.chain": ["StatesChain"],
+    "outcry.features.states.settlement.state": ["StateContract"],
+    "outcry.primitives.evm.calldata": ["calldata"],
+    "outcry.routing": ["Intent"],
+    "outcry.routing.chain": ["ContractCall"],
+    "outcry.routing.contracts.deployment": ["SharedContract"],
+    "outcry.routing.execution.outbox": ["Draft"],
+    "outcry.routing.locations": ["records_folder"],
+    "outcry.routing.settings_file": ["load_settings"],
+    "outcry.routing.venues.uniswap_v2": ["ProductPool"],
+    "outcry.talk": ["Share"],
+}
+
 
 def entries(described: Sequence[type]) -> Iterator[str]:
     """Yield an entry for each exported class, and each that the `described` classes return."""
@@ -34,11 +54,20 @@ def entries(described: Sequence[type]) -> Iterator[str]:
     yield "These classes are the results of methods, or can be imported from `outcry`."
     yield from map(_entry, sorted(found, key=lambda kind: (kind.__name__, kind.__module__)))
     yield "## Functions and other names"
-    for name, value in sorted(exported.items()):
+    for _, value in sorted(exported.items()):
         if inspect.isfunction(value):
-            yield _item([f"`{_call(name, value)}`", _about(value)])
+            yield _function(value)
     others = [name for name, value in exported.items() if not _is_definition(value)]
     yield f"`outcry` also exports {names(sorted(others))}."
+    yield "## Other modules"
+    for module, listed in MODULES.items():
+        yield f"### `{module}`"
+        for value in (getattr(import_module(module), name) for name in listed):
+            yield _entry(value) if inspect.isclass(value) else _function(value)
+
+
+def _function(function: Any) -> str:
+    return _item([f"`{_call(function.__name__, function)}`", _about(function)])
 
 
 def _is_definition(value: object) -> bool:
