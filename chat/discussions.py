@@ -3,6 +3,8 @@
 A node keeps and synchronises all of them as one lane, so an empty one costs nothing. They share
 the lane's bounds and have none of their own: a flood pushes out the messages of the accounts that
 have most, not those of one discussion. Messages are ordered by their time alone.
+
+So to push out one of an account's newest five messages, a flood needs 10,000 accounts.
 """
 
 from bisect import bisect_left, insort

@@ -97,7 +97,8 @@ def withdraw(
 ) -> None:
     """Withdraw tokens to the chain. They are paid out after the next rollup block.
 
-    You can repeat an interrupted command: it withdraws once.
+    You can repeat an interrupted command: it withdraws once. With the amount all, each command
+    withdraws what is free at that time.
     It warns you first if the withdrawal will wait; --dry-run only shows that, and the daily limit.
     With --to-chain it shows a solver's quote first, and must run until the money has arrived.
 

@@ -51,9 +51,18 @@ def bot(
     It runs until Ctrl-C or its loss limit, and then cancels its own orders. Its position and loss
     are kept under the file's name, beside the wallet.
 
-    A dry run prints the orders that it would send now, and simulates no fills. With --json, each
-    line has a time and an event: started, status, stopped, order, opportunity, traded, missed (a
-    swap has not traded), waiting, resumed, or unfinished (it could not cancel or hedge).
+    A dry run prints the orders that it would send now, and simulates no fills. If a node or the
+    chain is away, a running bot waits.
+
+    With --json, each line has `time`, `event` and further fields; amounts are decimal texts. The
+    events started, status, stopped, traded and missed have the `position`, and the `profit` if it
+    is known. A status comes each minute, with the `price`. The event traded has its `place` and the
+    changes of `base` and `quote`, and on the chain also `swap` and `gas`. The event missed names a
+    `swap` that has not traded, with its `reason` and `gas`.
+
+    An order has `side`, `size` and `price`, and an opportunity the expected `profit`. The event
+    waiting has the `code` and `reason` of an error, and resumed follows at its end. The event
+    unfinished has a `reason`, and means that the bot has ended before it could cancel or hedge.
     """
     from outcry.cli.running import run
     from outcry.routing.bots.settings import load_bot

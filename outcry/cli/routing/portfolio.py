@@ -30,7 +30,8 @@ def rebalance(
 
     Only the main address and the free balance on Outcry pay. A swap is left out if it breaks your
     limits, needs a Safe, or if its gas costs over 2% of it; if a weight then stays beyond the
-    threshold, the command ends with E964.
+    threshold, the command ends with E964. If you name the chain's coin, its wrapped token does not
+    count. With --watch and --json, it prints a line for the first round and for each with swaps.
     """
     from outcry.cli.routing.portfolio_rounds import keep_weights
     from outcry.cli.running import run

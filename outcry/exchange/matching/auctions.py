@@ -13,6 +13,8 @@ Exchanges say the same as *maximum volume*, *minimum surplus* and *market pressu
 price where bids are left over, the lowest where asks are (London Stock Exchange, MIT201, auction
 uncrossing; Xetra, Market Model Equities, price determination in auctions). They then take what is
 nearest to the last trade's price; the middle needs no trade before.
+
+An auction needs no random end, because nobody can read sealed orders early.
 """
 
 from collections.abc import Iterable

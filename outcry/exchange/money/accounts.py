@@ -56,6 +56,9 @@ class TradingKey:
     is the highest such height of the envelopes it signed: up to that height its nonces must be
     remembered. `acts_ms` is the last block time at which nodes take envelopes that it signs, or
     took them; 0 if they never did.
+
+    Its account and owner never change, or a broker could trick the owner into making the broker's
+    key one of the owner's own.
     """
 
     __slots__ = (

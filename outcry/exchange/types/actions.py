@@ -426,7 +426,7 @@ class Pay(Action, tag=22):
 
 
 class CloseAccount(Action, tag=23):
-    """Cancel all orders, send all money home and revoke the keys. See `exchange.closing`."""
+    """Cancel all orders, send all money home and revoke the keys. See `exchange.money.owners`."""
 
     scope = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW
     weight = 60

@@ -27,7 +27,8 @@ def reward(
 ) -> None:
     """Fund a reward that flows evenly to a pool's liquidity in range.
 
-    You cannot end it early. The share of any time without such liquidity returns at the end.
+    You cannot end it early. The share of any time without such liquidity returns at the end. If the
+    pool has 8 rewards, a larger one ends the smallest, and pays 1% of that one's amount as a fee.
     """
 
     async def work(trader: "Trader") -> "Submission":
@@ -48,7 +49,8 @@ def cover(
 ) -> None:
     """Set money aside that covers the impermanent loss of new positions.
 
-    This is a subsidy: a provider who hedges, or controls a thin pool, can collect it.
+    This is a subsidy: a provider who hedges, or controls a thin pool, can collect it. If the pool
+    has 8 sponsors, larger cover ends the smallest, and pays 1% of that one's amount as a fee.
     """
 
     async def work(trader: "Trader") -> "Submission":

@@ -1,4 +1,9 @@
-"""Values in any JSON, found by a JSON Pointer (RFC 6901)."""
+"""Values in any JSON, found by a JSON Pointer (RFC 6901).
+
+The value is a number, also in quotes, or the exact text of a choice; null counts as missing. The
+time at `begins` is in ISO 8601 or Unix time. An argument for a placeholder has only letters,
+digits, `_`, `-` and single points between them, so that it stays in its part of the address.
+"""
 
 import re
 from typing import Final

@@ -1,4 +1,8 @@
-"""Results of matches by OpenLigaDB's API."""
+"""Results of matches by OpenLigaDB's API.
+
+A match that is awarded to a team counts with the score that OpenLigaDB shows as finished. It has no
+status for an abandoned match, whose feed is therefore void only after its last extension.
+"""
 
 from typing import Annotated, Final
 

@@ -1,4 +1,9 @@
-"""Hourly observations of the German weather service by Bright Sky's API, and simulated weather."""
+"""Hourly observations of the German weather service by Bright Sky's API, and simulated weather.
+
+Bright Sky fills missing hours with forecasts, so the station itself must have observed every hour.
+Precipitation, sunshine and wind are those of the previous hour. The DWD's climate records later
+replace its reports of the current day, and can differ from them; the value at the deadline counts.
+"""
 
 from collections.abc import Callable
 from fractions import Fraction

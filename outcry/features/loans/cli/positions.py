@@ -89,9 +89,10 @@ def borrow(
 ) -> None:
     """Borrow notes, until the debt is 70% of the collateral. At 80% the position is liquidated.
 
-    The amount is rounded to three digits, and sent in parts of 1, 2 or 5 times a power of ten, each
-    with a fee. Everybody sees these, so a single one hides best. If the command stops early, repeat
-    it: it borrows only what is left.
+    A debt is counted in shares, which began at one dollar and grow with the interest. Their number
+    is rounded to three digits, and sent in parts of 1, 2 or 5 times a power of ten, each with a
+    fee. Everybody sees these, so a single one hides best. If the command stops early, repeat it: it
+    borrows only what is left.
     """
 
     def change(shielded: "ShieldedWallet") -> "Awaitable[Dealt]":

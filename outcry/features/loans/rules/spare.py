@@ -8,6 +8,10 @@ A change of collateral hides its amount, and its proof need not use a position: 
 from a fake. So its fee bounds it. An attacker who raises the network's fee to x has paid it
 `DOUBLING_ITEMS` times x, from notes that nobody can fill again. Each token counts for itself, since
 the fee in one may be worth far less than in another.
+
+If the usual fee is 0.01 dollars, raising it to 1.28 costs an attacker about 5,800 dollars, and to
+81.92 about 336,000. No relayer gets any of the surcharge, but the recipients of the network's fees
+get their share of it back.
 """
 
 from typing import Final

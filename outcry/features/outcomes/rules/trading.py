@@ -1,4 +1,8 @@
-"""Orders in outcome markets. A purchase reserves its price, and a sale its contracts."""
+"""Orders in outcome markets. A purchase reserves its price, and a sale its contracts.
+
+Each pair of Yes and No that is in none of its holder's orders pays out at once. If an order would
+trade with another of its own account, the resting one is cancelled.
+"""
 
 from typing import Final
 

@@ -1,4 +1,7 @@
-"""Paid downloads: further places beside the free ones, and the count of the credit that is used."""
+"""Paid downloads: further places beside the free ones, and the count of the credit that is used.
+
+Credit is used only if no free place is left. The whole file counts when its download begins.
+"""
 
 from collections import deque
 from contextlib import ExitStack

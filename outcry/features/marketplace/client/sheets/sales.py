@@ -1,4 +1,9 @@
-"""A seller's sales as a table for spreadsheets."""
+"""A seller's sales as a table for spreadsheets.
+
+Each sale has a row, also an open one, without the buyer's postal address. `total` is the payment
+into escrow. `refunded`, `commission`, `arbiter_fee` and `proceeds` are the parts that the buyer,
+the network, the arbiter and the seller have got so far.
+"""
 
 import csv
 import io

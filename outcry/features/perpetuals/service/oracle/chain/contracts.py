@@ -2,6 +2,10 @@
 
 Each function is a generator that yields the views that it needs, and receives the words of their
 answers. So `reader` can put the views of all contracts into the same few requests.
+
+A pool's depth follows from the harmonic mean of its liquidity, which even a second without
+liquidity takes to almost nothing. If the liquidity lies in a range narrower than 2%, the true depth
+is less.
 """
 
 from collections.abc import Generator
