@@ -1,6 +1,9 @@
 """What a sandwich bot takes at each level, and how often an observer finds an address' owner.
 
-With `-s` it prints the figures behind docs/internals/routing/protection.md.
+With `-s` it prints the figures behind docs/internals/routing/protection.md. At full size, in basis
+points of the sale, the bot gains 211 and the trader loses 300 at 3% slippage, or 35 and 50 at 0.5%.
+The pool's fee is 0.3%. The bot always wins both places, pays that fee but no gas, and attacks only
+if it gains. The observer knows the main addresses, and follows transfers and the log of notes.
 """
 
 from collections.abc import Callable
