@@ -18,6 +18,10 @@ Ranked pairs (Tideman 1987): all pairs are locked in, the clearest first, unless
 contradict what is locked. So a pair is reversed only inside a *component*: items that precede each
 other in a circle (Condorcet), where no order could please every majority. Copies of an item
 neither help nor harm it, which is why this rule decides inside components, and no count of points.
+
+Themis, from which the rule derives, gives places to envelopes that few validators have reported,
+and completes their order later. With five validators, one of them dishonest, an envelope that only
+one honest validator has received can therefore be overtaken there.
 """
 
 from collections.abc import Iterator, Sequence

@@ -14,6 +14,9 @@ A journal that was restored from a copy does not know what was signed since. Wha
 to sign is proved by this key's own signature: then all slots up to that epoch are closed. The same
 holds for a journal that was begun for a used key, up to the epoch that `recall` names; before, no
 slot is open.
+
+If a report link or timeout was signed but never reached the node, the signer returns that one.
+Otherwise a power cut could leave a report that cannot be continued.
 """
 
 import threading

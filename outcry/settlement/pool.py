@@ -26,6 +26,9 @@ that lenders own, the reserve too. Some figures have no view, and need `eth_getS
     wrong gap, spent                                 the nullifier was used in the exchange, or here
     no debt, zero units                              it was paid already
     more than hidden                                 notes and positions no longer hold so much
+
+Debts and seized collateral are rounded up, and a lender's part down, so less than a unit of each
+token stays in the vault for each lender. The reserve stays there too if no note has a share.
 """
 
 from collections.abc import Sequence

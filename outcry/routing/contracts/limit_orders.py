@@ -4,6 +4,9 @@
     await LimitOrders(takers_routing).fill(SignedOrder.from_json(order.to_json()), "0.25")
 
 Both sides use their main address.
+
+Signing and filling are refused at a price that loses more than `impact_percent_max` against the
+pools. Fills are rounded in the maker's favour.
 """
 
 import secrets

@@ -2,6 +2,9 @@
 
 It reads the vault as `outcry exit` does, so the table does not depend on how much history the node
 has. For a validator it also decides when the table is to be published on the chain.
+
+A table on the chain is not signed. So a validator ignores one that lacks a waiting deposit or an
+unpaid withdrawal, or contradicts its own log of the pool.
 """
 
 import random

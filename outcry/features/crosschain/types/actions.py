@@ -52,6 +52,9 @@ class StepLock(Action, tag=153):
     cancel   the owner will never confirm
     return   the payer has not paid, and frees the owner's money; nobody gets the joint key
     close    the holder of the joint key has swept the payment
+
+    The account alone would let an API key confirm a payment that never came. The share alone would
+    let an owner who sees a take on its way return the lock first.
     """
 
     weight = 80

@@ -88,7 +88,7 @@ class ListingDraft:
 
 
 def variant_id(name: str) -> int:
-    """The id of the variant with this name."""
+    """The id of the variant with this name: the first 4 bytes of its SHA-256."""
     return int.from_bytes(sha256(name.encode()).digest()[:4], "big")
 
 

@@ -247,6 +247,7 @@ class Proven(StakedFeature):
         ledger.cancel(orders, "cancelled", request.source)
 
     def _cancel_all(self, request: ActionContext) -> None:
+        """Cancelling in all markets, as the dead man's switch does, includes the proven ones."""
         if self.ledger is not None and self not in self.context.the(Pauses).features:
             engine, before = self.context.engine, self.context.engine.emitted
             self.ledger.cancel_all(request.account.address, request.source)

@@ -3,6 +3,20 @@
 order = StateOrder(account=7, sells=0, buys=1, most=100, least=50, number=1, until=deadline)
 slot = order.slot(Source.KEY, sold=60, got=30)
 Slot.of(slot.word) == slot
+
+The contract accepts only these pairs of source and target:
+
+    key or registered  own     a fill; it checks the author's signature, if `other` names one
+    key or registered  payee   a transfer; the account `other` exists, and the next word credits it
+    key or registered  wallet  a withdrawal, or a fill that is paid out once its block is final
+    nobody             own     a credit out of the fees, or padding
+    inbox              own     a deposit, which must be the next entry
+    inbox              wallet  likewise a forced withdrawal of a whole balance, with `got = sold`
+    inbox              rekey   likewise a new key
+
+A new key, or the hash of a registered order, is a second word. The operator publishes it and the
+contract compares it, so that a reorganisation cannot turn a commit into one that nobody can prove.
+No state holds 2^63 units of a token, so every forced withdrawal fits a slot.
 """
 
 from collections.abc import Mapping
