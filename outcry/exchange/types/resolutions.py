@@ -133,4 +133,4 @@ class NoVote(ActionFault, code="E195"):
 class MotionRefused(ActionFault, code="E196"):
     """The motion could not be carried out, such as a move without 30 days of notice."""
 
-    advice = "correct what the message names: see docs/operations/upgrading.md"
+    advice = "correct what the message names: see docs/operations/governance.md"
