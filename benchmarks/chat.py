@@ -6,6 +6,9 @@ validators reach on two cores, with and without chat in turns. Nodes limit the m
 account, so there are hundreds of accounts, and each has traded once, because the limit is lower for
 others. At the end a client reads all messages of a room, a validator that was paused fetches the
 same messages, and a hundred new accounts send far more than the limit.
+
+Chat delays orders if processors are scarce: five validators that execute 100 sealed orders a second
+already use 1.5 of two cores. A validator with four cores has room for both.
 """
 
 import tempfile

@@ -4,6 +4,10 @@ Blocks of the `mixed` flow are executed and recorded as in a node. Each order ha
 as large as one sealed to five validators, and each block has the five report links that name its
 envelopes. Then all blocks but the newest are pruned, and as many orders are recorded again, to show
 whether the freed space is used. Written bytes are those that the process passes to the system.
+
+The indexer commits once a second here, and writes more if queries make it commit sooner. Pages have
+1 KB. An `index.db` from 0.3.0 or earlier keeps its pages of 4 KB, with which recording writes 1.7
+KB for an envelope instead of 1.3.
 """
 
 import os

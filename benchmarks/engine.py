@@ -16,6 +16,8 @@ of a block is not timed. The garbage collector runs for all engines; before each
 objects are frozen, so it does not visit them.
 
 The time for one order is measured for each message separately, with its own nonce.
+
+On a 2 GHz Xeon, the accounts' leaves and their tree take over 40% of the time of whole blocks.
 """
 
 import gc

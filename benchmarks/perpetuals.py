@@ -4,6 +4,10 @@
 
 All accounts are long or short in all three markets, at leverages from 1 to 10 in all; 100 more are
 close to their liquidation. Times are processor time for a whole block, state root included.
+
+Getting the prices is not part of this. On a 2 GHz Xeon, against the tests' local server without
+TLS, an answer with 1,000 tickers took 7 to 11 ms of the event loop's processor time, in steps of up
+to 6 ms. A report of 100 markets from four exchanges took 3.9 ms.
 """
 
 import gc

@@ -8,6 +8,9 @@ checks them like any other. Each payment has new nullifiers and makes three leav
 One node alone is measured in processor time, without agreement: it opens sealed envelopes, checks
 their proofs, executes them and records the block. Five real validators are offered as many as the
 rules allow, through their routes: so each proof is also checked by its carrier.
+
+With real proofs, `outcry devnet payments` made 200 payments in 65 s, while provers and validators
+shared two cores of an AMD EPYC.
 """
 
 import tempfile

@@ -2,6 +2,10 @@
 
 All provers get the rows of a transaction, use all cores, and take turns. ark-groth16 is among them
 after `pip install groth16py`. With OUTCRY_KERNEL=plain in the environment, Outcry runs in plain C.
+
+Outcry's times include the witness and the check of its own proof. Confined to one core of an AMD
+EPYC, a proof takes 227 ms of processor time. rapidsnark has no package. Built from its source, it
+took 478 ms, and 931 ms of processor time, in a run in which Outcry took 182 and 337.
 """
 
 import time

@@ -10,6 +10,10 @@ rebuild` does, and brought up to date.
 
 At last a network of four validators sends a rollup block a second to an anvil with a block a
 second, and a trader withdraws again and again. This part is skipped if there is no anvil.
+
+The rate of the vault's inbox is not part of this. Three of four validators on one busy machine
+executed 28 entries a second, in one run of a devnet with `confirmations = 12` and a backlog of
+1,500 entries of 1,024 bytes.
 """
 
 import random

@@ -1,7 +1,14 @@
 """Makes a new cluster: keys, contracts, genesis, one directory per node, and funded traders.
 
 It uses the functions of `outcry init` and `outcry settlement deploy`. docs/operations/devnet.md
-lists each difference from their defaults, with its reason.
+lists each difference from their defaults.
+
+Short epochs let you watch validators join and leave, and 32 seats let each added one vote. Gas is
+free, so rollup blocks come each second, payouts cost nothing, and no window delays a withdrawal.
+The vault's times are a day, which a test can skip. Discounts, referrals, a fund, paid storage and
+bonds are on so that you can try them. The pool has the development keys, because a ceremony needs
+several people. USD and BTC have the decimals of the real tokens. A validator's EVM key is its
+operator's wallet, so that one keystore is enough to act for it.
 """
 
 import secrets

@@ -1,4 +1,10 @@
-"""How the nodes of a cluster find each other: in each one's configuration."""
+"""How the nodes of a cluster find each other: in each one's configuration.
+
+Nodes listen on free ports of loopback, because several networks share a machine and no other one
+should reach them. Each names all others in `bootstrap`: ports can change between starts, and
+simulations put a proxy into each link. They share one genesis, beside which a file steers the
+prices. A second process only costs time unless it has its own core.
+"""
 
 import json
 import os
@@ -13,7 +19,8 @@ from outcry.primitives.runtime.durable import replace_file
 
 LOOPBACK = "127.0.0.1"
 PROCESSES_VARIABLE = "OUTCRY_DEVNET_PROCESSES"
-# Each setting that differs from an operator's needs its reason in docs/operations/devnet.md.
+# List each setting that differs from an operator's in docs/operations/devnet.md. The chain mines at
+# once and never reorganises, so nodes need no confirmations, and can take over a turn sooner.
 SETTINGS: creation.Settings = {"evm.confirmations": 0, "evm.turn_ms": 6_000}
 
 

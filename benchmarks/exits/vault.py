@@ -6,6 +6,9 @@ last table on the chain is as old as it gets before validators publish the next.
 
 No EVM could execute that year here, so an endpoint in this process serves generated logs, without
 those before the published table. Downloads and the start of the program are not measured.
+
+If an endpoint returns logs for ten blocks at a time, the exit kit needs 300 requests for a million
+EVM blocks, or 100,000 if the endpoint cannot read old states.
 """
 
 import sys

@@ -7,6 +7,10 @@ compared with that of a full block of 500 plain orders.
 
 Floods in large states, through a dishonest node, or through windows that were widened beforehand
 are not measured.
+
+Without compiled modules, the meter takes 5% of a validator's time. The makers of
+`benchmarks.orders` got no refusal at the rates that a 2 GHz Xeon can carry: 800 single orders a
+second, and 4,000 in batches of ten.
 """
 
 import tempfile

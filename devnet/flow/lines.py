@@ -5,6 +5,10 @@ time_ms,trader,action,id,side,size,price,lifetime
 1500,alice,replace,a1,,7,1.01,
 2000,bob,place,,buy,3,,
 9000,alice,cancel,a1,,,,
+
+`size` is in base tokens, and `price` in quote tokens. `lifetime` is gtc, ioc, fok or post-only; if
+it is empty, an order with a price is gtc, and one without is ioc. Unneeded columns can be left out,
+and comments begin with #.
 """
 
 import csv

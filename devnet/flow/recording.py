@@ -2,6 +2,10 @@
 
 The blocks that a node hands out are executed again, and what their events say about orders becomes
 lines. The roots must come out as the node has recorded them.
+
+So a recording has only what changed the book. Rejected orders are missing, each order that
+`cancel-all`, a dead man's switch or its time ended has a `cancel`, and one that waited for a price
+appears when it was placed.
 """
 
 import tempfile

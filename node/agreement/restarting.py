@@ -6,6 +6,10 @@
         node.begin([read_signatures(path) for path in paths])
 
 The rules are in `consensus.restart_plan`. Each step can be repeated after an interruption.
+
+Envelopes that wait get a new place. A sealed one is void if another set was agreed on since it was
+sealed. A validator that did not sign, and was waiting for the next epoch, can need two epochs to
+vote again.
 """
 
 from collections.abc import Iterator, Sequence

@@ -1,4 +1,8 @@
-"""Finds the vault's first open rollup block that a node cannot vouch for."""
+"""Finds the vault's first open rollup block that a node cannot vouch for.
+
+A block differs if the node has computed something else, or if its time is more than 24 hours ahead.
+It is missing if the node has not computed it.
+"""
 
 import time
 from typing import TYPE_CHECKING, Final, NamedTuple

@@ -6,6 +6,10 @@
 
 This node's own store is the truth, and never waits: the daemon is updated afterwards, in the order
 in which things happened, and an outage is made up for. `storage.changes` remembers how far it is.
+
+Each block gets a direct pin whose name begins with `outcry-`. With `ipfs = "embedded"` the copy
+ends, and the pins stay; if the address is set again, everything is sent again. IPFS software
+fetches no block of more than 2 MiB from a daemon, and batches of large orders can be larger.
 """
 
 from contextlib import suppress

@@ -5,6 +5,10 @@ behind an IPFS gateway. Everything is checked against its CID here. Whether thos
 chain is decided by the certificates, as it is for the answers of peers.
 
 A remote copy has a folder of `hints`, with which a restarted node continues where it was.
+
+Nodes can have different CIDs for one batch, so a batch's CID has to be the one that the copied
+archive shows. Links are first followed back to the genesis, and `archive_cannot_catch_up` means
+nothing meanwhile. `source_failed` is normal at the end of a copy.
 """
 
 import io

@@ -1,4 +1,8 @@
-"""The parameters of trading fees, of their shares, and of the fees for payouts."""
+"""The parameters of trading fees, of their shares, and of the fees for payouts.
+
+Earlier fees stay as they were shared, and budgets keep their proportion of the company's or the
+fund's share. Markets that traders have opened, and proven markets, keep their rates.
+"""
 
 from collections.abc import Iterator
 from functools import partial

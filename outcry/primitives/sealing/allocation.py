@@ -1,4 +1,14 @@
-"""How many shares of a sealing key each validator holds, by its voting power."""
+"""How many shares of a sealing key each validator holds, by its voting power.
+
+The cost of a seal depends on the powers. These are processor times in ms of single calls of
+`allocate`, `seal` with a new ephemeral key, and `open_sealed`, in Python on a 2 GHz Xeon:
+
+powers                                      shares  allocation  sealing  opening
+five of 19%, 47 of 0.1%                          5         0.1      0.5      0.1
+52 equal ones                                   52         0.8      4.2      0.7
+1, 1/2, 1/3 and so on to 1/52                  139         4.5      4.7      2.7
+two of 29.05%, two of 16.6%, 60 of 0.145%      374          60       13       18
+"""
 
 from collections.abc import Sequence
 from dataclasses import dataclass

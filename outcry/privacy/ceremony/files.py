@@ -8,6 +8,9 @@ The file is replaced at once, after all work is done. So a step that is killed h
 
 The line is `outcry/ceremony/1`, or `outcry/states/ceremony/1` for proven states. The record, in
 canonical msgpack, has the statements' hashes, all contributions, and the points after the last one.
+
+The pool's file has 6 MB in the first round and 21 MB in the second, and its keys have 15 MB.
+Verifying or finishing it takes 9 s of processor time on an AMD EPYC.
 """
 
 from collections.abc import Callable, Iterator, Mapping

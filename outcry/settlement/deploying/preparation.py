@@ -8,6 +8,10 @@
 All transactions are signed at once, for nonces that follow each other. So a `Prepared` that was
 saved can be carried out again after any interruption: the chain takes each of them only once. A
 list of finished steps would be wrong if the process ended between a step and its note.
+
+If the price of gas more than doubles meanwhile, the deployment waits until it falls. Anybody can
+create the guard and the pool, but only with the code that the vault names, so it goes on if a
+stranger is first.
 """
 
 from collections.abc import Sequence

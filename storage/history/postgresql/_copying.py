@@ -2,6 +2,9 @@
 
 The table `copying` says how far the copy is. `progress` comes last, so until all rows are there no
 node answers from the database or adds to it.
+
+An operator who keeps the SQLite file can return to it by removing the URL, until the node prunes
+the blocks that follow it.
 """
 
 from collections.abc import Sequence

@@ -1,4 +1,13 @@
-"""The history's database in a PostgreSQL server, which several nodes may share."""
+"""The history's database in a PostgreSQL server, which several nodes may share.
+
+Writing nodes take turns, and commit once a second. A gateway that only reads waits up to 2 s for
+the database to reach its own height, so that a client that was told of a fill finds it. One that is
+behind may return rows of blocks that it has not executed. If rows are written again after a
+failover, their cursors may change.
+
+Tables are not partitioned: queries go by account or id, so they would have to search every
+partition of time. PostgreSQL limits each table to 32 TB.
+"""
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager

@@ -173,7 +173,7 @@ class Validators(Service):
         return found
 
     def own(self, evm: bytes) -> OwnView | None:
-        """How the validator stands that has this EVM key, the one that is never replaced.
+        """How the validator stands that has this EVM key, which a rotation normally keeps.
 
         None where nobody stakes.
         """

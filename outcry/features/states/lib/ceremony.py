@@ -4,6 +4,19 @@
     keys, contents = result_of(ceremony)        # after both rounds
 
 Such a ceremony shares no secret and no file with that of the pool.
+
+These are processor times on an AMD EPYC, and most of the work runs on all cores. Only size 1 was
+measured; the other columns are extrapolated by their rows and points. A step needs disk space for a
+second copy of the file.
+
+sizes                         1        11      11,47
+join, first round          13 s     2 min      7 min
+advance                    61 s     9 min     45 min
+join, second round         14 s     2 min      9 min
+finish, or verify           6 s     1 min      4 min
+file in the first round   13 MB    101 MB     403 MB
+file in the second        25 MB    210 MB     960 MB
+memory                   0.4 GB    1.5 GB       6 GB
 """
 
 from collections.abc import Sequence

@@ -1,6 +1,15 @@
 """Further perpetual markets, which operators list by a resolution.
 
 Such a market opens like the first ones, once validators report a good price for it.
+
+One report holds all prices, so more markets take no more links. With 100 markets:
+
+- A report has about 1 KB. With one a second, 5 voters add 0.45 GB of blocks a day, and 52 voters
+  4.7 GB. Busy voters send two a second, and a move of any price ends the network's rest.
+- The counters in each proof of the state grow by 0.9 KB, and more with open interest.
+- `GET /v1/oracle` has 0.6 MB with 52 voters, `GET /v1/perpetuals` about 60 KB, and
+  `GET /v1/parameters` about 0.1 MB.
+- Each check of an account's margin counts about 8 more units of work.
 """
 
 from fractions import Fraction

@@ -5,6 +5,10 @@ quotes = state.less(open_terms).quotes(settings)
 
 Only a node tells the books. Off a development chain they count only near a price that the
 validators have signed, or that the settings give.
+
+A fixed fee covers the lock, a new account and the gas of one transfer in a deposit. In a withdrawal
+it covers the lock and two transfers: the payment, and a stipend for the trader's sweep. Each pair
+counts all of its token on Outcry as its stock.
 """
 
 from collections.abc import Iterable, Sequence

@@ -7,6 +7,9 @@ Source: docs/operations/oracle.md, Stablecoins.
 The rate is the median of the quotes near the median of the moving books, or of all books if none
 moves. Resting books may be frozen at one dollar, so if the only moving book contradicts them, there
 is no rate. The own book and simulated sources are not converted.
+
+Crypto.com's "USD" counts as a dollar, although it is a bundle with stablecoins. No source quotes in
+USDT.
 """
 
 from collections.abc import Iterable, Sequence

@@ -1,4 +1,8 @@
-"""Decides from which earlier states a validator sends exits, and repeats after a failure."""
+"""Decides from which earlier states a validator sends exits, and repeats after a failure.
+
+At the end a validator logs `proven_exits_ended`, and writes a file with the suffix `.exited` into
+its data folder. To make it try again, delete that file and restart the node.
+"""
 
 from importlib import import_module
 from typing import TYPE_CHECKING, Final
