@@ -18,6 +18,7 @@ def document(introduction: str, source: str, blocks: Iterable[str]) -> str:
 
 def inline(text: str) -> str:
     """Return plain text as one line. Code spans stay, and paths of the manual become links."""
+    text = text.replace("docs/errors.md", "docs/reference/errors.md")  # the site has only this one
     parts = _CODE_SPAN.split(" ".join(text.split()))
     parts[::2] = [_PAGE.sub(r"[\1](../\1)", _MARKUP.sub(r"\\\g<0>", part)) for part in parts[::2]]
     return "".join(parts)

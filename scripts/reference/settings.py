@@ -90,7 +90,7 @@ def _section(name: str, kind: type[msgspec.Struct]) -> Iterator[str]:
     for field in fields:
         for inner in _tables_in(field.type):
             path = f"{name}.{field.name}".lstrip(".")
-            yield f"#### `{path}`"
+            yield f"{'####' if name else '###'} `{path}`"
             yield from _section(path, inner)
 
 

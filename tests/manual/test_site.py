@@ -29,7 +29,7 @@ SEARCHES = {
     "disk full": ["troubleshooting"],
     "seed phrase": ["trading/wallet-backup"],
     "ZK rollup": ["trading/states"],
-    "governance": ["operations/upgrading"],
+    "governance": ["operations/governance"],
     "auto-deleveraging": ["trading/perpetuals"],
     "AMM": ["trading/liquidity"],
     "slashing": ["internals/participation"],
