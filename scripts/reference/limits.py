@@ -22,7 +22,9 @@ A name such as `Rules.seats_max` is a default. A [setting](settings.md), the gen
 [governance](../operations/governance.md) may give it another value.
 """
 LEFT_OUT = re.compile(r"\.(lab|aged|simulat\w*)(\.|$)|\.__main__")
-BOUND = re.compile(r"(?!_)(\w+_)?(MAX|MIN|PER_(SECOND|S|MINUTE))(_\w+)?", re.IGNORECASE)
+BOUND = re.compile(
+    r"(?!_)(\w+_)?(MAX|MIN|TIMEOUT|DEADLINE|PER_(SECOND|S|MINUTE))(_\w+)?", re.IGNORECASE
+)
 MILLISECONDS = {"day": 86_400_000, "hour": 3_600_000, "minute": 60_000, "second": 1_000}
 BYTES = {"GiB": 2**30, "GB": 10**9, "MiB": 2**20, "MB": 10**6, "KiB": 2**10}
 PERCENT = {"PPM": 10_000, "BPS": 100, "PERCENT": 1}
@@ -48,7 +50,9 @@ def _caption(source: Source) -> str:
 
 
 def _rows(source: Source) -> Iterator[list[str]]:
-    if LEFT_OUT.search(source.name) or not re.search("MAX|MIN|PER_|_max|_min", source.text):
+    if LEFT_OUT.search(source.name) or not re.search(
+        "MAX|MIN|TIMEOUT|DEADLINE|PER_|_max|_min", source.text
+    ):
         return
     for name, bound in _bounds(source):
         assert bound.value is not None

@@ -8,7 +8,7 @@ import pytest
 from tests.client.single_node import local_network
 from tests.manual.pages import PAGES
 
-pytestmark = pytest.mark.cluster
+pytestmark = pytest.mark.long
 
 
 def test_the_reference_has_every_metric_of_a_running_validator(tmp_path):
