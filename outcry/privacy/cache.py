@@ -1,15 +1,11 @@
 """The user's cache directory, for data that can be fetched or derived again."""
 
 import os
-import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
-from typing import Final
 
-from outcry.primitives.runtime.locking import try_lock
-
-LOCK_POLL_S: Final = 0.1  # while another process derives the keys
+from filelock import lock_descriptor
 
 
 def cache_folder() -> Path:
@@ -25,6 +21,5 @@ def turn_at(path: Path) -> Iterator[None]:
         with suppress(OSError):
             path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
             lock = held.enter_context(path.with_suffix(".lock").open("ab"))
-            while not try_lock(lock.fileno()):
-                time.sleep(LOCK_POLL_S)
+            lock_descriptor(lock.fileno())
         yield

@@ -4,7 +4,6 @@ It also has Windows' rules for files: an open one is neither replaced nor delete
 opened. Libraries that choose their calls by the system's name are imported before.
 """
 
-import fcntl
 import mmap
 import os
 import shlex
@@ -16,9 +15,8 @@ import time
 import warnings
 from importlib import import_module
 from pathlib import Path
-from types import SimpleNamespace
 
-LIBRARIES = "asyncio ctypes getpass subprocess trio anyio typer prompt_toolkit"
+LIBRARIES = "asyncio ctypes filelock getpass subprocess trio anyio typer prompt_toolkit"
 MODULES = "fcntl resource pwd grp termios tty pty readline syslog curses sha3"
 NAMES = {
     os: "fork register_at_fork sched_getaffinity sched_setaffinity getuid geteuid getgid setsid "
@@ -37,11 +35,6 @@ def take_away():
     for library in LIBRARIES.split():
         import_module(library)
     sys.modules |= dict.fromkeys(MODULES.split())
-    sys.modules["msvcrt"] = SimpleNamespace(
-        locking=lambda descriptor, how, _bytes: fcntl.flock(descriptor, how),
-        LK_NBLCK=fcntl.LOCK_EX | fcntl.LOCK_NB,
-        LK_UNLCK=fcntl.LOCK_UN,
-    )
     for module, names in NAMES.items():
         for name in names.split():
             vars(module).pop(name, None)

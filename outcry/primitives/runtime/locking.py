@@ -2,56 +2,33 @@
 
 The database file itself must not be opened a second time: closing that descriptor would
 silently drop SQLite's own POSIX locks.
+
+On Unix the lock is `flock`, as in all releases. filelock gets only descriptors, because its
+`FileLock` refuses symbolic links and turns to weaker locks where a file system has no `flock`.
 """
 
-import errno
 import os
 from collections.abc import Callable
 from contextlib import suppress
-from importlib import import_module
 from pathlib import Path
-from types import ModuleType
 from typing import Protocol
+
+from filelock import lock_descriptor, unlock_descriptor
 
 from outcry.primitives.faults import LocalFault
 
 _HOLDER_BYTES_MAX = 20  # of the lock file are read: a process id
-_LOCKED_BYTE = 1_024  # on Windows, where nobody else can read a byte that is locked
-
-
-def _if_present(name: str) -> ModuleType | None:
-    try:
-        return import_module(name)
-    except ImportError:
-        return None
-
-
-_UNIX, _WINDOWS = _if_present("fcntl"), _if_present("msvcrt")
 
 
 def try_lock(descriptor: int) -> bool:
     """Lock an open file; false if somebody else has. Errors: OSError if it cannot have locks."""
-    try:
-        if _UNIX:
-            _UNIX.flock(descriptor, _UNIX.LOCK_EX | _UNIX.LOCK_NB)
-        elif _WINDOWS:
-            os.lseek(descriptor, _LOCKED_BYTE, os.SEEK_SET)
-            _WINDOWS.locking(descriptor, _WINDOWS.LK_NBLCK, 1)
-        else:
-            raise OSError(errno.ENOLCK, "this system has no file locks")
-    except (BlockingIOError, PermissionError):
-        return False
-    return True
+    return lock_descriptor(descriptor, blocking=False)
 
 
 def unlock_and_close(descriptor: int) -> None:
     """Release a file's lock at once, also if a forked process still has the file open."""
     with suppress(OSError):
-        if _UNIX:
-            _UNIX.flock(descriptor, _UNIX.LOCK_UN)
-        elif _WINDOWS:
-            os.lseek(descriptor, _LOCKED_BYTE, os.SEEK_SET)
-            _WINDOWS.locking(descriptor, _WINDOWS.LK_UNLCK, 1)
+        unlock_descriptor(descriptor)
     os.close(descriptor)
 
 
@@ -73,10 +50,10 @@ class FileLock:
         """
         lock = path.with_name(path.name + ".lock")
         self._descriptor = os.open(lock, os.O_RDWR | os.O_CREAT, 0o644)
-        is_ours = try_lock(self._descriptor)
-        os.lseek(self._descriptor, 0, os.SEEK_SET)
-        if not is_ours:
-            holder = os.read(self._descriptor, _HOLDER_BYTES_MAX).decode(errors="replace")
+        if not try_lock(self._descriptor):
+            holder = ""
+            with suppress(PermissionError):  # Windows lets nobody else read a locked file
+                holder = os.read(self._descriptor, _HOLDER_BYTES_MAX).decode(errors="replace")
             os.close(self._descriptor)
             raise in_use(path, holder.strip() or "unknown")
         os.ftruncate(self._descriptor, 0)
