@@ -29,6 +29,11 @@ def test_no_bytes_are_read_otherwise_than_as_text_or_refused(data):
         assert "\0" not in to_text(data)
 
 
+def test_utf_8_is_never_taken_for_the_old_code_page():
+    table = "Title,Price\nBrand\u2122,19.50\n"
+    assert to_text(table.encode(), "cp1252") == table
+
+
 def test_an_old_code_page_is_refused_with_its_line():
     with pytest.raises(TextUnreadable, match=r"line 2: .* another encoding; save the file as"):
         to_text("# a\nname = 'Jürgen'".encode("cp1252"))
