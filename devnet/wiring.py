@@ -6,10 +6,12 @@ simulations put a proxy into each link. They share one genesis, beside which a f
 prices. A second process only costs time unless it has its own core.
 """
 
-import json
 import os
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
+
+import msgspec
+import tomlkit
 
 from outcry.devnet.faults import ProcessesInvalid
 from outcry.devnet.layout import ClusterState, Layout, NodeState
@@ -108,44 +110,29 @@ def _is_one_process(state: ClusterState, node: NodeState, wiring: Wiring) -> boo
 
 def _directory(state: ClusterState) -> str:
     """What every node tells pages and wallets. Only the embedded chain has a faucet."""
-    return _DIRECTORY.format(
-        nodes=json.dumps([node.api for node in state.nodes]),
-        faucet=f"{state.evm}/faucet" if state.evm and state.evm_kind == "embedded" else "",
-        endpoints=json.dumps([state.evm] if state.evm else []),
-    ) + (_other_chain(state.chain_ports[:2]) if state.chain_ports else "")
+    directory: dict[str, object] = {
+        "nodes": [node.api for node in state.nodes],
+        "faucet": f"{state.evm}/faucet" if state.evm and state.evm_kind == "embedded" else "",
+        "chain": {
+            "name": "Outcry development chain",
+            "endpoints": [state.evm] if state.evm else [],
+        },
+    }
+    if state.chain_ports:
+        directory["other_chains"] = [_other_chain(state.chain_ports[:2])]
+    return tomlkit.dumps(directory)
 
 
-def _other_chain(ports: list[int]) -> str:
+def _other_chain(ports: list[int]) -> dict[str, object]:
     """The second EVM chain, as the page gets it."""
     from outcry.devnet.chains import FINALITY_S, evm  # slow
 
     urls = [f"http://127.0.0.1:{port}" for port in ports]
-    chain = _OTHER_CHAIN.format(evm.CHAIN_ID, json.dumps(urls), urls[0], FINALITY_S)
-    return chain + "".join(map(_ASSET.format, (evm.COIN, evm.USDC)))
-
-
-_DIRECTORY = """\
-nodes = {nodes}
-faucet = "{faucet}"
-
-[chain]
-name = "Outcry development chain"
-endpoints = {endpoints}
-"""
-
-_OTHER_CHAIN = """
-[[other_chains]]
-name = "base"
-id = {}
-endpoints = {}
-faucet = "{}/faucet"
-finality_s = {}
-"""
-
-_ASSET = """
-[[other_chains.assets]]
-symbol = "{0.symbol}"
-address = "{0.address}"
-decimals = {0.decimals}
-token = "{0.token}"
-"""
+    return {
+        "name": "base",
+        "id": evm.CHAIN_ID,
+        "endpoints": urls,
+        "faucet": f"{urls[0]}/faucet",
+        "finality_s": FINALITY_S,
+        "assets": msgspec.to_builtins([evm.COIN, evm.USDC]),
+    }

@@ -6,10 +6,11 @@
 `node.config` reads the configuration, and has the defaults of all settings that are left out.
 """
 
-import json
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
+
+import tomlkit
 
 from outcry.primitives.runtime.durable import replace_file
 
@@ -45,7 +46,7 @@ INITIAL_SETTINGS: Final[Settings] = {
 }
 """The settings that every new configuration shows, in the order of the file."""
 
-_HEADING = "# A node of an Outcry network. Paths are relative to this file.\n"
+_HEADING = "A node of an Outcry network. Paths are relative to this file."
 _COMMENTS = {
     "p2p.bootstrap": 'Addresses of other nodes: "/ip4/203.0.113.7/tcp/4001/p2p/12D3KooW..."',
     "evm.confirmations": 'When a deposit counts: "finalized", or 0 on a development chain.',
@@ -66,12 +67,11 @@ def create_keystore(directory: Path, passphrase: str, *, light: bool) -> "NodeKe
 
 def write_config(path: Path, settings: Settings) -> None:
     """Write a configuration in which `settings` replace and extend the `INITIAL_SETTINGS`."""
-    sections: dict[str, str] = {}
+    document = tomlkit.document().add(tomlkit.comment(_HEADING))
     for name, value in {**INITIAL_SETTINGS, **settings}.items():
-        section, _, key = name.partition(".")
-        sections.setdefault(section, f"[{section}]\n")
+        title, _, key = name.partition(".")
+        section = document.setdefault(title, {})
         if name in _COMMENTS:
-            sections[section] += f"# {_COMMENTS[name]}\n"
-        # TOML writes strings, numbers and lists as JSON does.
-        sections[section] += f"{key} = {json.dumps(value, ensure_ascii=False)}\n"
-    replace_file(path, "\n".join([_HEADING, *sections.values()]).encode(), mode=CONFIG_MODE)
+            section.add(tomlkit.comment(_COMMENTS[name]))
+        section[key] = value
+    replace_file(path, document.as_string().encode(), mode=CONFIG_MODE)

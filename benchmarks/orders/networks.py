@@ -9,7 +9,6 @@ snapshot of its nodes only once.
 """
 
 import os
-import re
 import shutil
 import subprocess
 import sys
@@ -19,6 +18,7 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import astuple, replace
 from pathlib import Path
 
+import tomlkit
 from msgspec import structs
 
 from benchmarks.orders.scenarios import Scenario
@@ -146,11 +146,12 @@ def _copy_files(template: Layout, copy: Layout, scenario: Scenario) -> None:
 
 def with_settings(config: str, settings: Iterable[str]) -> str:
     """A configuration with other settings, each given as SECTION.KEY=VALUE."""
+    document = tomlkit.parse(config)
     for setting in settings:
-        section, _, line = setting.partition(".")
-        heading = f"[{section}]\n"
-        before, _, after = config.partition(heading)
-        body, bracket, rest = after.partition("\n[")
-        body = re.sub(rf"^{line.partition('=')[0]} *=.*", "", body, flags=re.MULTILINE)
-        config = f"{before}{heading}{line}\n{body}{bracket}{rest}"
-    return config
+        name, _, value = setting.partition("=")
+        *titles, key = name.strip().split(".")
+        table = document
+        for title in titles:
+            table = table.setdefault(title, {})
+        table[key] = tomlkit.value(value.strip())
+    return document.as_string()

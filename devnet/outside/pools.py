@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import msgspec
+import tomlkit
 from eth_abi.abi import encode
 
 from outcry.devnet.creation import PLANS
@@ -120,10 +121,8 @@ def _token_list(chain_id: int, tokens: Mapping[str, bytes]) -> str:
 def _toml(settings: RoutingSettings) -> str:
     """The settings without empty values, and without the tables that a trader may add."""
 
-    def lines(table: dict[str, Any]) -> str:
-        plain = {key: one for key, one in table.items() if one and not isinstance(one, dict)}
-        return "".join(f"{key} = {json.dumps(one)}\n" for key, one in plain.items())
+    def filled(table: dict[str, Any]) -> dict[str, Any]:
+        return {key: one for key, one in table.items() if one and not isinstance(one, dict)}
 
-    top = msgspec.to_builtins(settings)
-    venues = top.pop("venues")
-    return "\n[[venues]]\n".join(map(lines, [top, *venues]))
+    top = filled(msgspec.to_builtins(settings))
+    return tomlkit.dumps(top | {"venues": [filled(venue) for venue in top["venues"]]})

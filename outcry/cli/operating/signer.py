@@ -1,6 +1,5 @@
 """`outcry signer`: a validator's consensus key on a machine of its own."""
 
-import re
 import stat
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
@@ -81,14 +80,14 @@ def split(
     signer's machine, and leave no copy here.
     """
     from outcry.node.config import load_config
-    from outcry.primitives.text.text_files import decoded
+    from outcry.primitives.text.text_files import parse_toml, to_text
 
     node = load_config(config)
     made = [to / KEYSTORE_NAME, to / SECRET_NAME, config.parent / SECRET_NAME]
     for path in (*made, *([evm_key] if evm_key else [])):
         if path.exists():
             raise NodeExists(path, "--output")
-    if re.search(r"^\s*\[signer\]", decoded(config.read_bytes()), re.MULTILINE):
+    if "signer" in parse_toml(to_text(config.read_bytes())):
         raise typer.BadParameter(f"{config} already has a section [signer]; remove it first")
     _check_stopped(node)
     given = passphrase(of="the node's keys")
@@ -140,6 +139,8 @@ def _split_keys(
 
 def _introduce(config: Path, node: "Config", to: Path, address: str) -> None:
     """Write what node and signer need to recognize each other."""
+    import tomlkit
+
     from outcry.node.signing.channel import write_secret
     from outcry.primitives.runtime.durable import replace_file
     from outcry.primitives.text.text_files import decoded
@@ -149,7 +150,7 @@ def _introduce(config: Path, node: "Config", to: Path, address: str) -> None:
         replace_file(to / "genesis.json", genesis.read_bytes())
     write_secret(secret)
     replace_file(to / SECRET_NAME, secret.read_bytes(), mode=0o600)
-    section = f'\n[signer]\naddress = "{address}"\nsecret = "{SECRET_NAME}"\n'
+    section = "\n" + tomlkit.dumps({"signer": {"address": address, "secret": SECRET_NAME}})
     mode = stat.S_IMODE(config.stat().st_mode)
     replace_file(config, (decoded(config.read_bytes()) + section).encode(), mode=mode)
 

@@ -5,7 +5,6 @@ async with aclosing(open_chain(base, wallet)) as chain:
     units = await chain.balance(chain.address, find_asset(base, "USDC").address)
 """
 
-import json
 import re
 from collections.abc import Sequence
 from pathlib import Path
@@ -13,6 +12,7 @@ from typing import Annotated, Any, TypeVar
 
 import httpx
 import msgspec
+import tomlkit
 from msgspec import Meta
 
 from outcry.client.faults import InvalidKey
@@ -99,17 +99,12 @@ def load_chains(path: Path | str | None = None, wallet: Path | None = None) -> l
 
 def write_chains(path: Path, chains: Sequence[ChainSettings]) -> None:
     """Write a file for `load_chains`, which only its owner can read. Errors: OSError."""
-
-    def table(title: str, fields: dict[str, Any]) -> str:
-        lines = (f"{key} = {json.dumps(one)}\n" for key, one in fields.items() if one is not None)
-        return f"[{title}]\n{''.join(lines)}"
-
-    tables = []
+    tables = {}
     for chain in msgspec.to_builtins(chains):
-        name, assets = json.dumps(chain.pop("name")), chain.pop("assets")
-        tables.append(table(name, chain | {"coin": assets[0]["symbol"]}))
-        tables += [table(f"{name}.assets.{json.dumps(one.pop('symbol'))}", one) for one in assets]
-    replace_file(path, "\n".join(tables).encode(), mode=0o600)
+        name, assets = chain.pop("name"), {one.pop("symbol"): one for one in chain.pop("assets")}
+        given = {key: one for key, one in chain.items() if one is not None}
+        tables[name] = given | {"coin": next(iter(assets)), "assets": assets}
+    replace_file(path, tomlkit.dumps(tables).encode(), mode=0o600)
 
 
 def find_chain(chains: Sequence[ChainSettings], name: str) -> ChainSettings:

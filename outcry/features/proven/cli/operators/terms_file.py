@@ -1,11 +1,12 @@
 """The terms of proven markets as operators read and edit them: TOML, with symbols and amounts."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Sequence
 from decimal import Decimal
 from pathlib import Path
-from typing import Any, Final, Self
+from typing import Final, Self
 
 import msgspec
+import tomlkit
 
 from outcry.client import AmountOffGrid, amounts, parse_address
 from outcry.client.markets.known_tokens import KnownTokens
@@ -150,7 +151,13 @@ class TermsFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
     def text(self) -> str:
         """The file's content."""
-        return "".join(f"{line}\n" for line in _toml_lines(msgspec.to_builtins(self)))
+        document = tomlkit.item(msgspec.to_builtins(self))
+        for table in (document, *document["tokens"], *document["markets"]):
+            for name in _REMARKS.keys() & table.keys():
+                table[name].comment(_REMARKS[name])
+        if not self.markets:
+            del document["markets"]  # an empty array could not be extended with [[markets]]
+        return tomlkit.dumps(document)
 
     def in_units(self, known: KnownTokens, blocks: bytes) -> ProvenTerms:
         """What operators vote for. Errors: `TermsFileInvalid`, `UnknownSymbol`, `AmountOffGrid`."""
@@ -175,13 +182,3 @@ def _units(amount: str, token: Token, what: str) -> int:
         return amounts.units(amount, token)
     except AmountOffGrid as fault:
         raise TermsFileInvalid(f"{what}: {fault.sentence}") from None
-
-
-def _toml_lines(table: Mapping[str, Any]) -> Iterator[str]:
-    for name, value in table.items():
-        if isinstance(value, list):
-            for item in value:
-                yield from ("", f"[[{name}]]", *_toml_lines(item))
-        else:
-            line = f"{name} = {msgspec.json.encode(value).decode()}"
-            yield f"{line:<22} # {_REMARKS[name]}" if name in _REMARKS else line
