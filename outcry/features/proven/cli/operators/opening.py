@@ -37,7 +37,7 @@ def size(
         float, typer.Option(min=0, max=10**15, help="A trade's mean value, in stake tokens.")
     ] = 100,
     move: Annotated[
-        float, typer.Option(min=0, max=1_000, help="The worst price move in an hour, in percent.")
+        float, typer.Option(min=0, max=1_000, help="The worst price move in two hours, in percent.")
     ] = 10,
     block_seconds: Annotated[
         int, typer.Option(min=1, max=600, help="The time after which a block is cut.")
