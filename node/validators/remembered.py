@@ -1,4 +1,4 @@
-"""The record of validators that snapshots hold, whose bytes stay as they are.
+"""The record of validators that snapshots hold.
 
     section = PARTICIPATION.pack(participation.record())
     participation = Participation.restored(genesis, committee, PARTICIPATION.unpack(sections))
@@ -8,7 +8,8 @@ blocks write the same. An epoch is reported as it was judged: later rules may ju
 "by member" go in the order of the epoch's set, and `asked` and `answered` are bit masks by place.
 """
 
-from typing import Final
+from collections.abc import Mapping
+from typing import Any, Final
 
 from outcry.consensus import Evidence, Member, ValidatorSet
 from outcry.consensus.participation import PaceRecord, Standing
@@ -16,7 +17,7 @@ from outcry.consensus.participation.judgement import Reason
 from outcry.consensus.participation.remembered import ConvictionRecord, OpeningRecord, WitnessRecord
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.sealing import Sealed
-from outcry.primitives.sections import Form
+from outcry.primitives.sections import Form, Section, decode, encode
 from outcry.primitives.validator_set import PlaceMask
 
 
@@ -71,12 +72,11 @@ class ElectionRecord(Record):
     """The newest election: the set of the next epoch, and the operators released from jail.
 
     The reasons of the others are left out: they are sentences, which may improve, and the next
-    epoch brings new ones. Only release 0.4.0 and earlier ones stored a `median`; nothing reads it.
+    epoch brings new ones.
     """
 
     members: ValidatorSet
     released: list[Bytes20]
-    median: Unsigned = 0
 
 
 class SpanRecord(Record):
@@ -158,5 +158,13 @@ class ParticipationRecord(Record):
     proofs: list[ProofRecord]
 
 
-PARTICIPATION: Final = Form("participation", 1, ParticipationRecord)
+def _from_version_1(kept: Mapping[str, Section]) -> ParticipationRecord:
+    """An election had the median of the stakes as its last field."""
+    fields = decode(kept["participation"].data, list[Any])
+    if election := fields[ParticipationRecord.__struct_fields__.index("election")]:
+        election.pop()
+    return decode(encode(fields), ParticipationRecord)
+
+
+PARTICIPATION: Final = Form("participation", 2, ParticipationRecord, older={1: _from_version_1})
 PACE: Final = Form("pace", 1, PaceRecord)  # only where the limits count in days
