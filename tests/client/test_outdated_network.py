@@ -38,10 +38,10 @@ def test_an_outdated_network_is_read_and_gets_no_signature(outcry_node):
             lambda: trader.buy("XOM-USD", 10, 1),
             lambda: trader.withdraw("USD", 10),
         ):
-            with pytest.raises(NetworkOutdated, match=r"have to upgrade.* release 0\.4\.0"):
+            with pytest.raises(NetworkOutdated, match=r"release 0\.4\.0 until .* have upgraded"):
                 call()
         assert trader.statistics().envelopes_sent == 0
-    assert ["have to upgrade" in warning for warning in warnings] == [True]
+    assert ["have upgraded" in warning for warning in warnings] == [True]
 
 
 def test_a_trader_goes_on_after_the_upgrade_and_asks_no_more(outcry_node, reported, monkeypatch):

@@ -37,6 +37,7 @@ MAY_CHOOSE = {
     "tests/client/test_outdated_network.py": "the SDK's refusal",
     "tests/genesis.py": "a genesis of the first release",
     "tests/node/test_configuration.py": "the version in the file of a genesis",
+    "tests/node/test_joining.py": "a new node refuses a snapshot of the version before",
     "tests/node/test_state.py": "a state of the version before needs its handover",
     "tests/page/loading/test_outdated_network.py": "the page's refusal",
     "tests/page/vectors.py": "the page reads the genesis of each release",
