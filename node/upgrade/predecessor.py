@@ -29,6 +29,7 @@ FOLDER_VARIABLE: Final = "OUTCRY_PREDECESSOR"
 _RETURNED_VARIABLE: Final = "OUTCRY_HANDED_OVER"  # set if the predecessor has started this process
 _ISOLATION: Final = {"PYTHONPATH": "", "PYTHONSAFEPATH": "1"}  # or it could import this release
 _SCRIPT: Final = Path(__file__).resolve().parents[2] / "scripts" / "predecessor"
+_STDERR: Final = 2  # `sys.stderr` need not be a file
 
 log = structlog.get_logger(__name__)
 
@@ -80,7 +81,7 @@ def install_predecessor() -> Path:
     """
     folder = predecessor_folder()
     if can_be_built():
-        subprocess.run([_SCRIPT, folder], stdin=subprocess.DEVNULL, stdout=sys.stderr, check=False)
+        subprocess.run([_SCRIPT, folder], stdin=subprocess.DEVNULL, stdout=_STDERR, check=False)
     if not is_installed():
         raise PredecessorMissing(folder)
     return folder / ".venv" / "bin" / "python"
