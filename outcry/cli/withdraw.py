@@ -187,12 +187,15 @@ async def _send(
 async def _preview(
     options: TransferOptions, wallet: "Wallet", token: str, amount: str, evm: str
 ) -> None:
-    """Print how long a withdrawal would wait. Errors: `RefusedByNode`."""
+    """Print how long a withdrawal would wait. Errors: `RefusedByNode`, `NetworkOutdated`."""
     from outcry.client import text, units
+    from outcry.client.envelopes.versions import check_live_rules
     from outcry.client.evm.payable import check_vault_runs
 
     async with open_trader(options.node, wallet, evm, account=options.account) as trader:
-        check_vault_runs(await trader.status())
+        status = await trader.status()
+        check_vault_runs(status)
+        check_live_rules(status.protocol_version)
         amount = await free_amount(trader, token, amount)
         wait = await trader.withdrawal_wait(token, amount)
         free, parameters = await free_units(trader, token)

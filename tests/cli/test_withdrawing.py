@@ -175,6 +175,16 @@ def test_a_trading_key_never_signs_it_again(owner, monkeypatch):
     assert dollars(owner) == 80
 
 
+def test_a_dry_run_promises_nothing_on_an_outdated_network(owner, trade, monkeypatch):
+    status = owner.status()
+
+    async def older(_):
+        return replace(status, protocol=replace(status.protocol, version=9))
+
+    monkeypatch.setattr(Viewer, "status", older)
+    assert "E159" in trade(*WITHDRAW, "--dry-run", code=1).err
+
+
 @pytest.mark.long
 def test_a_command_that_was_interrupted_withdraws_once(owner, trade):
     with suppress(InterruptedError), withdrawing(owner) as sent:

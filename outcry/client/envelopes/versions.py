@@ -14,5 +14,10 @@ async def require_live_rules(nodes: Nodes) -> None:
     """
     if nodes.protocol_version < PROTOCOL_VERSION:
         nodes.protocol_version = (await nodes.get("/v1/status", Status)).protocol_version
-    if nodes.protocol_version < PROTOCOL_VERSION:
-        raise NetworkOutdated(nodes.protocol_version)
+    check_live_rules(nodes.protocol_version)
+
+
+def check_live_rules(protocol_version: int) -> None:
+    """Raise `NetworkOutdated` for a version before this release's."""
+    if protocol_version < PROTOCOL_VERSION:
+        raise NetworkOutdated(protocol_version)
