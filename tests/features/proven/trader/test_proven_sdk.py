@@ -8,6 +8,7 @@ import trio
 from msgspec.structs import replace
 
 from outcry.client import Lifetime, Trader, Wallet, faults, moving
+from outcry.client.envelopes.nonces import BRIEF_ITEMS_MAX
 from outcry.client.faults import RecordUnusable
 from outcry.features.proven.client.faults import (
     ProvenOrderEnded,
@@ -121,9 +122,11 @@ async def test_concurrent_orders_of_two_connections_get_distinct_numbers(node, a
 
 
 async def test_a_further_order_takes_one_request_and_no_chain(node, monkeypatch):
-    monkeypatch.setattr("outcry.client.envelopes.submission.HEIGHT_AGE_S_MAX", 600)
+    for kept in ("HEIGHT", "COUNT", "SHARED_COUNT"):
+        monkeypatch.setattr(f"outcry.client.envelopes.submission.{kept}_AGE_S_MAX", 600)
     async with Trader.connect(node.url, node.alice) as trader:
-        await bid(trader, lifetime=Lifetime.IOC)
+        for _ in range(BRIEF_ITEMS_MAX):  # each of these also asks for the count of nonces
+            await bid(trader, lifetime=Lifetime.IOC)
         before = trader.http_statistics().attempts
         sent = await trader.proven.buy(MARKET, 1, "0.5", lifetime=Lifetime.IOC)
         assert trader.http_statistics().attempts == before + 1
