@@ -96,7 +96,8 @@ def test_a_new_key_shields_and_pays_python_and_is_paid_back(sign_in, ann):
 
     review(page, "Shield", amount="100")
     confirm(page)
-    assert "/pool/keys" in next(one for one in asked if re.search("/pool/keys|/envelopes", one))
+    keys_or_sending = re.compile("/pool/keys|/envelopes(?!/)")  # the sign-in may still be polled
+    assert "/pool/keys" in next(filter(keys_or_sending.search, asked))
     expect(card(page, "Balances")).to_contain_text("100 USD")
     shielded = ann.notes.wallet(ann.wallet)
     review(page, "Pay", amount="100", to=shielded.address, memo="invoice 17")
