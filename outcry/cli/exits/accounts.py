@@ -14,7 +14,7 @@ class AccountHoldings(VaultHoldings):
     """The payments that the vault itself owes, in the order of `Exits.payments`."""
 
     name = "the vault's accounts"
-    command = "outcry settlement close"
+    command = "outcry withdraw all; if no node accepts that, outcry settlement close"
 
     def __init__(self, request: ExitRequest, owed: Sequence[Payment]) -> None:
         super().__init__(request)

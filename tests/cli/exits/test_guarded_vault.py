@@ -114,7 +114,9 @@ def nets(report):
 def test_a_missed_deadline_is_announced_once_and_stops_the_vault_after_the_grace_period(scene):
     assert "can announce that from" in scene.outcry("exit").out
     scene.bench.advance(SILENCE_S)
-    assert not scene.run("exit", "--dry-run")["announced"]
+    dry = scene.run("exit", "--dry-run")
+    assert not dry["announced"]
+    assert dry["left"][0]["next"].startswith("outcry withdraw all")
     first = scene.exit_within_estimate()
     assert (first["announced"], first["stopped"]) == (True, False)
     assert first["left"][0]["next"] == f"repeat this command after {first['stoppable']}"
