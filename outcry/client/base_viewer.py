@@ -322,7 +322,7 @@ class BaseViewer(Listener, AccountOrderQueries, MarketDataQueries, ViewerFeature
         """Format an amount of the stake token as text, such as "1000 ETH"."""
         return f"{amounts.text(units, self.stake_token)} {self.stake_token.symbol}"
 
-    def stream(self, channel: str, **key: str) -> AbstractAsyncContextManager[Stream]:
+    def stream(self, channel: str, **key: str | bytes) -> AbstractAsyncContextManager[Stream]:
         """Subscribe to a WebSocket channel, passing its parameters as keyword arguments.
 
             async with viewer.stream("trades", market="BTC-USD") as updates: ...
@@ -333,7 +333,10 @@ class BaseViewer(Listener, AccountOrderQueries, MarketDataQueries, ViewerFeature
         """
         from outcry.client.stream import open_stream
 
-        return open_stream(self._nodes, channel, key)
+        texts = {
+            name: f"0x{one.hex()}" if isinstance(one, bytes) else one for name, one in key.items()
+        }
+        return open_stream(self._nodes, channel, texts)
 
     def on_outage(self, hear: Callable[[StreamBroken], None]) -> None:
         """Call `hear` instead of logging a warning if a stream has had no node for some seconds.

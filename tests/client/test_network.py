@@ -162,7 +162,7 @@ async def test_a_hidden_order_takes_part_in_the_next_auction(tmp_path: Path) -> 
             await bring(trader, "BTC", "1")
             await bring(trader, "USD", "100")
             order, address = trader.order("BTC-CALL", Side.SELL, "0.01", "5000"), wallet.account
-            async with trader.stream("account", account="0x" + address.hex()) as updates:
+            async with trader.stream("account", account=address) as updates:
                 assert (await anext(updates)).is_snapshot
                 sent = await trader.commit(order, close_book)
                 later = await trader.buy("BTC-CALL", "0.01", "1000")

@@ -44,7 +44,7 @@ def test_an_event_of_type_other_can_be_read_with_its_class(outcry_node):
     wallet = outcry_node.wallet(XOM=100_000)
     with synchronous.Trader.connect(outcry_node.url, wallet) as trader:
         trader.confirm(trader.authorize())
-        with trader.stream("account", account="0x" + trader.address.hex()) as updates:
+        with trader.stream("account", account=trader.address) as updates:
             sent = trader.listings.open_market("XOM-USD2", price_step="0.01", size_step="1")
             update = next(one for one in updates if one.events_of(MarketOpened))
     [opened], [other] = update.events_of(MarketOpened), update.events

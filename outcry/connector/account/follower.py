@@ -98,7 +98,7 @@ class Follower:
         trader, mirror = self._trader, self._mirror
         before_ms = (await trader.status()).time_ms
         events: list[EventView] = []
-        async with trader.stream("account", account="0x" + trader.address.hex()) as updates:
+        async with trader.stream("account", account=trader.address) as updates:
             async for update in updates:
                 events += update.events
                 if len(events) > BLOCK_EVENTS_MAX:

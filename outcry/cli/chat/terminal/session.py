@@ -183,7 +183,7 @@ class Session:
 
     async def _watch_account(self, panel: TradingPanel, trader: "Trader") -> None:
         """Show the user's own trades, and what the exchange has closed of their position."""
-        async with trader.stream("account", account="0x" + trader.address.hex()) as updates:
+        async with trader.stream("account", account=trader.address) as updates:
             async for update in updates:
                 for event in [] if update.is_snapshot else update.data["events"]:
                     if event.get("market") != panel.market:

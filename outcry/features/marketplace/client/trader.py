@@ -41,7 +41,7 @@ class MarketplaceTrader(SheetMethods, BuyingMethods, StepMethods, FeaturingMetho
 
         If the connection drops, the stream starts over.
         """
-        stream = self._client.stream("account", account="0x" + self._client.address.hex())
+        stream = self._client.stream("account", account=self._client.address)
         async with stream as updates, aclosing(self._changes(updates)) as changes:
             yield changes
 

@@ -62,7 +62,7 @@ class OutcomeExecution:
 
 async def execute(trader: "Trader", order: PlaceOutcome) -> OutcomeExecution:
     """Have an order executed, even if the stream fails. Errors: those of `batch` and `confirm`."""
-    async with trader.stream("account", account=f"0x{trader.address.hex()}") as updates:
+    async with trader.stream("account", account=trader.address) as updates:
         with trio.move_on_after(STREAM_DEADLINE_S), suppress(ClientFault):
             await anext(updates, None)
         sent = await trader.batch([order])
