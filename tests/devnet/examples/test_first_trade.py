@@ -18,8 +18,8 @@ TRADE_S_MAX = 120
 
 def block(page: str, first: str, language: str = "") -> str:
     """The block of a page in which the words `first` come first."""
-    blocks = re.findall(rf"^```{language}\n(.*?)^```$", page, re.MULTILINE | re.DOTALL)
-    return next(text for text in blocks if first in text)
+    blocks = re.findall(r"^```(\w*)\n(.*?)^```$", page, re.MULTILINE | re.DOTALL)
+    return next(text for kind, text in blocks if kind == language and first in text)
 
 
 @pytest.fixture
