@@ -23,7 +23,7 @@ def test_it_prints_a_table_and_writes_what_it_saw(outcry, tmp_path):
     found = json.loads(report.read_bytes())
     assert found["epochs_run"] == 2
     assert found["passed"]
-    assert len(found["epochs"][-1]["operators"]) == 26
+    assert len(found["epochs"][-1]["operators"]) == 25  # those of the genesis
     assert found["recomputation"]["blocks"] == 10_000
     assert plot.read_bytes().startswith(b"\x89PNG")
 
