@@ -143,7 +143,7 @@ OPEN_FUND = Command(_PAGE, "outcry fund open XOM-USD --factory 0x...")
 
 FILL_SUBACCOUNT = Command("trading/accounts.md", "outcry account transfer 100 USD --to 2")
 ADD_LIQUIDITY = Command("trading/liquidity.md", "outcry liquidity add XOM-USD 0.9 1.1 …")
-ADD_MARGIN = Command("trading/perpetuals.md", "outcry margin add 1000 USD")
+ADD_MARGIN = Command("trading/perpetuals.md", "outcry margin add 500 USD")
 SELL_GOODS = Command("trading/marketplace.md", "outcry shop sell … --kind digital")
 
 _PAGE = "trading/proven.md"
