@@ -1,4 +1,4 @@
-"""Who signs for an address: a key in this process, or a program such as Clef."""
+"""The signer of an address: a key in this process, or a program such as Clef."""
 
 import json
 from typing import Any, Protocol

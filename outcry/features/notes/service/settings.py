@@ -10,7 +10,7 @@ WORKERS_MAX: Final = 16  # a file with more is refused with E430
 
 
 class PoolSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """What a node does for private payments and loans.
+    """A node's settings for private payments and loans.
 
     The node relays payments with the account of its EVM key, and its fees arrive there. That
     account needs a free bond for each envelope under way; `outcry status` says if it has none. The

@@ -37,5 +37,5 @@ class ProvenSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """How long each validator has for a commit, a revert or payouts, before the next steps in;
     without it, as under `[evm]`."""
     takeover_ms: _Turn = 600_000
-    """Likewise for a proof. Give all validators the same two times, or several pay for one call,
-    and they cannot agree who has earned it."""
+    """How long each validator has for a proof, before the next steps in. Give all validators the
+    same `turn_ms` and `takeover_ms`, or several pay for one call and disagree on who earned it."""
