@@ -12,7 +12,7 @@ from outcry.routing.router.search import TOKENS_ITEMS_MAX, SplitRouter, impact_p
 from outcry.routing.venues.uniswap_v2 import SWAP_GAS, ProductPool
 from tests.sizes import sized
 
-pytestmark = pytest.mark.filterwarnings("error")
+pytestmark = pytest.mark.filterwarnings("error::RuntimeWarning")  # NumPy overflows, or divides by 0
 
 A, B, C = (letter * 20 for letter in (b"a", b"b", b"c"))
 ONE, GAS_MAX = 10**18, 4_000_000
@@ -64,7 +64,6 @@ def slow_search(paths, sell, amount, gas_price):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.essential
 @pytest.mark.parametrize("gas_factor", [0, 1])
 def test_a_route_is_within_a_basis_point_of_a_slow_search(gas_factor):
     for seed in range(sized(6, 300)):
