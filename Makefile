@@ -10,14 +10,10 @@ BUILDS := build-compile build-kernel build-generate build-page
 # Processes that share the tests. Many tests wait, so two cores need more than two.
 TEST_WORKERS ?= 4
 PYTEST = .venv/bin/python -m pytest -n $(TEST_WORKERS) --dist loadgroup --no-loadscope-reorder
-CLUSTER_TESTS := (cluster or process) and not (long or realtime)
-LONG_TESTS := (long or hypothesis) and not realtime $(if $(OUTCRY_TEST_FULL),,and not full)
-SLOW_TESTS := (cluster or process or long or hypothesis) and not realtime
-COMMIT = $(shell git rev-parse HEAD 2>/dev/null || echo none)
 # Where this is set, each of the many processes that a target starts compiles all modules anew.
 export PYTHONDONTWRITEBYTECODE :=
 
-.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-cluster test-long test-slow test-essential test-realtime test-others rehearsal soak predecessor page-testing mutants contract-mutants setup-extras model lint reference docs bench profile lock clean distclean
+.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-slow test-realtime fuzz protection rehearsal soak predecessor page-testing mutants contract-mutants setup-extras model lint reference docs bench profile lock clean distclean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' Makefile
@@ -51,23 +47,17 @@ devnet: $(if $(filter --chains,$(ARGS)),setup,setup-run) ## a network on this ma
 test: setup ## what runs quickly in one process, and one order from deposit to withdrawal on real validators
 	@$(PYTEST) -m "not (cluster or process or long or lint)" $(ARGS)
 
-test-cluster: page-testing predecessor ## real processes: validators, programs, browsers, Kubo and anvil
-	@$(PYTEST) -m "$(CLUSTER_TESTS)" $(ARGS)
-
-test-long: setup ## searches (OUTCRY_LONG_MINUTES), planted mistakes, slow tests; OUTCRY_TEST_FULL=1 for full sizes
-	@$(PYTEST) --hypothesis-profile=long -m "$(LONG_TESTS)" $(ARGS)
-
-test-slow: page-testing predecessor ## test-cluster and test-long in one run, which takes less time than two
-	@$(PYTEST) --hypothesis-profile=long -m "($(CLUSTER_TESTS)) or ($(LONG_TESTS))" $(ARGS)
-
-test-essential: page-testing predecessor ## the slow tests that CI always runs: upgrades, backups, joining, released networks
-	@$(PYTEST) --hypothesis-profile=long -m "$(SLOW_TESTS) and essential" $(ARGS)
+test-slow: page-testing predecessor ## all other tests: real validators, browsers, Kubo and anvil, searches and planted mistakes
+	@$(PYTEST) -m "(cluster or process or long) and not realtime" $(ARGS)
 
 test-realtime: page-testing ## the slow tests that have to keep up with the clock, such as video calls, one at a time
 	@.venv/bin/python -m pytest -m realtime $(ARGS)
 
-test-others: page-testing predecessor ## all other slow tests, also those marked full, shuffled by the commit (--until UNIX_TIME)
-	@$(PYTEST) --hypothesis-profile=long -m "$(SLOW_TESTS) and not essential" --shuffle=$(COMMIT) $(ARGS)
+fuzz: page-testing predecessor ## searches and properties with many more seeds, steps and examples; takes hours
+	@OUTCRY_TEST_FULL=1 $(PYTEST) -m "long or hypothesis" $(ARGS)
+
+protection: page-testing predecessor ## what the tests protect: branches and seeded mutants, and each test's time (FOLDER, --against FOLDER)
+	@.venv/bin/python -m tests.protection $(ARGS)
 
 rehearsal: setup ## found and run a network by the operators' manual, on hosts in network namespaces (--short)
 	@.venv/bin/python -m tests.rehearsal $(ARGS)

@@ -34,7 +34,6 @@ import tests.pure  # noqa: F401
 from outcry.chat import stamps
 from outcry.primitives import keystore
 from outcry.primitives.runtime.collector import collect_rarely
-from tests.sampling.order import shuffled
 from tests.sizes import sized
 
 pytest_plugins = [
@@ -43,7 +42,6 @@ pytest_plugins = [
     "tests.forking.plugin",
     "tests.node_logs",
     "tests.postgresql",
-    "tests.sampling.plugin",
     "tests.seeding.plugin",
     "tests.stalls",
 ]
@@ -74,12 +72,16 @@ CLUSTERS = ("clusters 1", "clusters 2")
 MEMORY = Path("/dev/shm")  # files there are written without waiting for a disk
 MEMORY_BYTES_MIN = 4 << 30  # with less, the tests' files go where they usually go
 
-# A property is tried on as many examples as the profile says, unless each takes long. Only another
-# seed draws new ones.
-SEEDED = settings(deadline=None, database=None, derandomize=SEED == DEFAULT_SEED)
-settings.register_profile("quick", SEEDED, max_examples=12)
-settings.register_profile("long", SEEDED, print_blob=True, max_examples=sized(30, 500))
-settings.load_profile("quick")
+# A property is tried on so many examples, unless each takes long. Only another seed draws new ones.
+settings.register_profile(
+    "seeded",
+    deadline=None,
+    database=None,
+    derandomize=SEED == DEFAULT_SEED,
+    print_blob=True,
+    max_examples=sized(12, 500),
+)
+settings.load_profile("seeded")
 
 
 class SkipGuard:
@@ -184,26 +186,21 @@ def group_of(item: pytest.Item, files: dict[Path, str]) -> str:
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_collection_modifyitems(
-    config: pytest.Config, items: list[pytest.Item]
-) -> Iterator[None]:
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> Iterator[None]:
     """Mark all tests, let pytest select by the marks, and order what is left."""
     add_marks(items)
     yield
-    seed = config.option.shuffle
-    items[:] = shuffled(items, seed) if seed else longest_first(items)
+    items[:] = longest_first(items)
 
 
 def add_marks(items: list[pytest.Item]) -> None:
-    begun, files = set(), {False: {}, True: {}}
+    begun, files = set(), {}
     for item in items:
         function = item.nodeid.partition("[")[0]
-        is_further_case = item.get_closest_marker("exhaustive") and function in begun
-        if is_further_case or item.get_closest_marker("full"):
+        if item.get_closest_marker("exhaustive") and function in begun:
             item.add_marker(pytest.mark.long)
         begun.add(function)
-        is_long = item.get_closest_marker("long") is not None
-        item.add_marker(pytest.mark.xdist_group(group_of(item, files[is_long])))
+        item.add_marker(pytest.mark.xdist_group(group_of(item, files)))
         extras = item.get_closest_marker("extras")
         for name in extras.args if extras else ():
             item.add_marker(pytest.mark.process)

@@ -96,7 +96,7 @@ def test_a_block_that_cannot_be_proved_is_found(guard):
     assert guard in first_finding(UNPROVABLE[guard]).sentence
 
 
-@pytest.mark.full
+@pytest.mark.long
 @pytest.mark.parametrize("guard", UNPROVABLE)
 def test_the_restated_circuit_and_the_real_one_refuse_the_same_block(guard):
     restated = first_finding(UNPROVABLE[guard])

@@ -57,7 +57,6 @@ def test_wrong_options_are_refused(words):
 
 
 @pytest.mark.long
-@pytest.mark.full
 def test_other_processes_give_the_same_outcomes():
     outcomes = []
     search(range(2), workers=2, progress=outcomes.append)
@@ -67,7 +66,7 @@ def test_other_processes_give_the_same_outcomes():
 @pytest.mark.long
 @pytest.mark.process
 @pytest.mark.xdist_group("dask")
-@pytest.mark.full
+@pytest.mark.long
 def test_a_dask_cluster_gives_the_same_outcomes(tmp_path, monkeypatch):
     monkeypatch.setenv("PYTHONPATH", str(ROOT))
     cluster, outcomes = DaskCluster(tmp_path), []

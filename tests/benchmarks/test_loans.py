@@ -7,7 +7,7 @@ from benchmarks.loans import measure
 pytestmark = pytest.mark.long
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_it_runs():
     assert [row.name for row in measure(positions=300, runs=1)] == [
         "a liquidation's proof of 128 bytes",

@@ -14,7 +14,6 @@ NOTES = 6_000
 
 
 @pytest.mark.cluster
-@pytest.mark.full
 def test_the_log_survives_a_kill_and_reaches_a_node_that_joins(tmp_path):
     with Cluster(tmp_path / "cluster") as cluster:
         start_filling(cluster, NOTES, gateways=1)
@@ -34,7 +33,6 @@ def test_the_log_survives_a_kill_and_reaches_a_node_that_joins(tmp_path):
 
 
 @pytest.mark.cluster
-@pytest.mark.full
 def test_a_node_prefers_its_files_to_a_newer_snapshot_until_it_finds_them_damaged(tmp_path):
     with Cluster(tmp_path / "cluster") as cluster:
         start_filling(cluster, NOTES)

@@ -39,7 +39,7 @@ def light_warm_up(monkeypatch):
 
 @pytest.mark.cluster
 @pytest.mark.usefixtures("light_warm_up")
-@pytest.mark.full
+@pytest.mark.long
 def test_a_validator_among_simulated_peers_executes_orders_of_an_earlier_epoch(tmp_path):
     result = measure(replace(SCENARIOS["mirror-100"], seconds=3, **TINY), folder=tmp_path)
     assert (result.failed, result.batch) == ({}, 1)
@@ -52,7 +52,7 @@ def test_a_validator_among_simulated_peers_executes_orders_of_an_earlier_epoch(t
 @pytest.mark.usefixtures("light_warm_up")
 @pytest.mark.parametrize(
     ("name", "ratio"),
-    [("mirror-100", "0.75"), pytest.param("five-far", "0.80", marks=pytest.mark.full)],
+    [("mirror-100", "0.75"), pytest.param("five-far", "0.80", marks=pytest.mark.long)],
 )
 def test_an_aged_network_executes_the_load_within_one_epoch(name, ratio, tmp_path_factory):
     size = AgedSize(accounts=20, orders=45, holders=6, trades=5, idle_blocks=30)
@@ -71,8 +71,6 @@ def test_an_aged_network_executes_the_load_within_one_epoch(name, ratio, tmp_pat
 
 
 @pytest.mark.cluster
-@pytest.mark.long
-@pytest.mark.full
 @pytest.mark.parametrize("name", ["mirror-most", "makers-sdk", "five-far"])
 def test_no_order_is_lost_over_the_end_of_an_epoch(name, tmp_path_factory):
     result = measure(SCENARIOS[name], folder=tmp_path_factory.getbasetemp() / "networks")

@@ -16,7 +16,7 @@ from tests.page.browser import NO_CHROMIUM, chromium, open_browser
 
 @pytest.mark.cluster
 @pytest.mark.skipif(not chromium() and not os.environ.get("CI"), reason=NO_CHROMIUM)
-@pytest.mark.full
+@pytest.mark.long
 def test_every_target_is_measured_and_both_screens_are_pictured(tmp_path):
     with Cluster(tmp_path / "net") as cluster, open_browser() as browser:
         cluster.up(Plan(validators=1, traders=1))

@@ -3,7 +3,7 @@
 import pytest
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_every_row_has_a_figure_and_a_reference():
     from benchmarks.states.proving import measure
 
@@ -11,7 +11,6 @@ def test_every_row_has_a_figure_and_a_reference():
     assert [row.ratio > 0 for row in rows] == [True] * 6
 
 
-@pytest.mark.full
 @pytest.mark.cluster
 def test_every_row_of_proven_markets_has_a_figure_and_a_reference():
     from benchmarks.states.validators import Sizes, measure
@@ -20,7 +19,7 @@ def test_every_row_of_proven_markets_has_a_figure_and_a_reference():
     assert [row.ratio > 0 for row in rows] == [True] * 6
 
 
-@pytest.mark.full
+@pytest.mark.long
 @pytest.mark.process
 def test_every_row_of_starts_has_a_figure():
     from benchmarks.states.starting import Sizes, measure

@@ -118,7 +118,6 @@ except KeyboardInterrupt:
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_what_the_work_gives_and_raises_comes_out_as_itself() -> None:
     code, lines, complaints = outcome(
         """
@@ -162,7 +161,6 @@ except KeyboardInterrupt:
 
 
 @pytest.mark.exhaustive
-@pytest.mark.essential
 @pytest.mark.parametrize(
     "work",
     ["os.read(os.pipe()[0], 1)", "while True: pass", "signal.raise_signal(signal.SIGINT)", "pass"],

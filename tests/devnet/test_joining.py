@@ -38,7 +38,6 @@ def get(cluster, name, path):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_a_node_without_anything_joins_by_a_snapshot_however_often_it_is_killed(
     outcry_clusters,
 ):

@@ -35,7 +35,7 @@ from tests.sizes import sized
 USD_TOKEN, ETH_TOKEN = 1, 2
 LOANS = sized(5, 20)
 
-pytestmark = [pytest.mark.cluster, pytest.mark.long]
+pytestmark = pytest.mark.cluster
 
 
 async def lend(trader):
@@ -107,7 +107,7 @@ async def dishonest_loans(borrower, carrier):
     ]
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_real_validators_refuse_attacks_and_anybody_takes_what_is_exposed(
     tmp_path_factory,
 ):
@@ -150,7 +150,7 @@ async def test_real_validators_refuse_attacks_and_anybody_takes_what_is_exposed(
         assert agreed(await roots_at(cluster, height), height).holds
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_a_validator_that_joins_reads_older_positions_and_one_that_left_no_new_ones(
     outcry_clusters,
 ):

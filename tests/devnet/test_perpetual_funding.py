@@ -21,7 +21,7 @@ from tests.devnet.scenarios import (
     whole_report,
 )
 
-pytestmark = [pytest.mark.cluster, pytest.mark.long]
+pytestmark = pytest.mark.cluster
 
 HOUR_MS = 3_600_000  # as the length of an epoch: a dead validator is not jailed meanwhile
 RATE_PPM_MAX = 7_500
@@ -117,7 +117,7 @@ async def crash_without_enough_reports(cluster, seller, buyer, file):
     assert (report["markets"][0]["after"], report["markets"][0]["resting"]) == ("38880", 0)
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_funding_is_exact_and_liquidations_need_two_thirds_to_report(
     outcry_clusters, tmp_path
 ):

@@ -55,8 +55,6 @@ async def entry_of_a_payment(cluster, name):
 
 
 @pytest.mark.cluster
-@pytest.mark.long
-@pytest.mark.full
 async def test_nothing_stops_the_payments_and_nodes_that_come_back_have_them_all(outcry_clusters):
     cluster = outcry_clusters(validators=5, gateways=1, traders=0, epoch_ms=EPOCH_MS)
     report = await run_scenario(cluster, Scenario(payments=PAYMENTS, wrong=5), quiet)

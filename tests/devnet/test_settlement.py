@@ -11,7 +11,7 @@ from outcry.devnet import processes
 from outcry.devnet.membership import rotate_keys
 from outcry.settlement import evm_command, wait_ready
 
-pytestmark = [pytest.mark.cluster, pytest.mark.long]
+pytestmark = pytest.mark.cluster
 
 EPOCH_S = 10
 PATIENCE_S = 120
@@ -52,7 +52,7 @@ async def come_and_go(cluster, through):
         assert len(await trader.receive()) == 1
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_rollups_of_many_epochs_are_settled_when_the_chain_is_back(outcry_clusters):
     cluster = outcry_clusters(validators=4, epoch_ms=EPOCH_S * 1_000)
     before = await wait_settled(cluster, "v0")

@@ -39,7 +39,6 @@ def test_a_sample_of_all_calls_costs_no_more_than_was_meant():
 
 
 @pytest.mark.long
-@pytest.mark.full
 def test_each_scenario_works_through_an_honest_node():
     with Search() as search:
         ordered = sorted(SCENARIOS, key=lambda one: one.world_kind)

@@ -170,7 +170,7 @@ def test_the_sdk_begins_a_talk_and_a_group_that_moves(visit, cluster, terminal):
     assert [one.text for one in third.history(desk)] == ["for three"]
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_a_browser_founds_a_group_with_a_browser_and_the_sdk(visit, cluster, terminal):
     alice, bob, carol = funded_many(cluster.layout, 3, FUNDS)
     _, private = terminal(carol)

@@ -280,7 +280,6 @@ def test_without_a_python_it_says_what_to_do(checkout: Checkout, tmp_path: Path)
 
 
 @pytest.mark.long
-@pytest.mark.full
 def test_the_whole_set_up_works_below_a_path_with_spaces(tmp_path: Path) -> None:
     """From the real lock, through the machine's own index: minutes, and a network."""
     root = tmp_path / "out cry"

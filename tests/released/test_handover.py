@@ -30,7 +30,7 @@ from tests.rehearsal.test_seccomp import python_under
 from tests.released.stored_network import RELEASES
 from tests.sizes import sized
 
-pytestmark = [pytest.mark.cluster, pytest.mark.long, pytest.mark.essential]
+pytestmark = pytest.mark.cluster
 
 EPOCH_S = 20
 ORDERS_PER_SECOND = sized(10, 100)

@@ -13,7 +13,7 @@ from tests.devnet.test_upgrading import assert_one_history, wait_for
 from tests.released.stored_network import FIRST_RELEASE, unpack
 from tests.waiting import recorded_block, wait_until
 
-pytestmark = [pytest.mark.cluster, pytest.mark.long, pytest.mark.essential]
+pytestmark = pytest.mark.cluster
 
 
 def predecessor_starts(cluster, name):

@@ -17,8 +17,6 @@ FUNDS_UNITS = 10**12  # for the fee, the bond of a market, and the pool
 
 
 @pytest.mark.cluster
-@pytest.mark.long
-@pytest.mark.full
 def test_a_token_is_registered_deposited_traded_through_its_pool_and_withdrawn(tmp_path):
     stored, folder = unpack("f3b2682", tmp_path), tmp_path / "network"
     with running(folder) as up:

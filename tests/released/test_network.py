@@ -135,7 +135,6 @@ async def trade_in_the_proven_market(stored: StoredNetwork, node: dict[str, Any]
 
 
 @pytest.mark.cluster
-@pytest.mark.essential
 @pytest.mark.parametrize(
     "release",
     [pytest.param(one, marks=[pytest.mark.long] if one in OLDER else []) for one in RELEASES],
@@ -161,7 +160,6 @@ def test_a_stored_network_reaches_the_newest_version_and_its_people_trade_and_wi
 
 
 @pytest.mark.cluster
-@pytest.mark.full
 def test_one_command_upgrades_a_stored_network_and_opens_a_proven_market(tmp_path: Path) -> None:
     stored = unpack("f3b2682", tmp_path)  # the last release without proven markets
     with running(tmp_path / "network", "--proven") as up:

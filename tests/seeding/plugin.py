@@ -34,9 +34,7 @@ def pytest_runtest_makereport(
 ) -> Generator[None, pytest.TestReport, pytest.TestReport]:
     report = yield
     if report.failed:
-        profile = item.config.option.hypothesis_profile
-        options = [f"--hypothesis-profile={profile}"] if profile else []
-        command = shlex.join([".venv/bin/python", "-m", "pytest", *options, item.nodeid])
+        command = shlex.join([".venv/bin/python", "-m", "pytest", item.nodeid])
         line = f"{VARIABLE}={shlex.quote(SEED)} {command}"
         report.sections.append(("to repeat it with the same seed", line))
     return report

@@ -76,7 +76,6 @@ def test_a_block_can_be_had_without_any_time(outcry_node):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 @pytest.mark.outcry(markets=["CALL-USD:auction=60000"])
 def test_an_auction_waits_for_the_clock(outcry_node, trader):
     with synchronous.Trader.connect(outcry_node.url, outcry_node.wallet(USD=20)) as buyer:
@@ -115,7 +114,6 @@ def test_days_pass_in_large_steps_and_the_network_goes_on(outcry_node, trader):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 @pytest.mark.outcry(vault=True, realtime=True)
 def test_with_a_vault_money_comes_from_the_chain_and_returns(outcry_node, trader):
     outcry_node.mint(trader.address, USD=70)
@@ -126,7 +124,6 @@ def test_with_a_vault_money_comes_from_the_chain_and_returns(outcry_node, trader
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_no_connection_to_its_chain_outlives_it():
     with local_node(vault=True) as node:
         port = httpx.URL(node.evm).port

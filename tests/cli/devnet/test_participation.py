@@ -10,7 +10,6 @@ from outcry.devnet.lab.participation.check import Check
 
 
 @pytest.mark.long
-@pytest.mark.full
 def test_it_prints_a_table_and_writes_what_it_saw(outcry, tmp_path):
     report, plot = tmp_path / "found.json", tmp_path / "found.png"
     words = ["--epochs", "2", "--blocks", "16", "--json", str(report), "--plot", str(plot)]

@@ -80,8 +80,8 @@ class EndedWorld(FundWorld):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("first", ["holder", pytest.param("friend", marks=pytest.mark.full)])
-@on_forks_too(pytest.mark.full)
+@pytest.mark.parametrize("first", ["holder", pytest.param("friend", marks=pytest.mark.long)])
+@on_forks_too(pytest.mark.long)
 def test_holders_leave_by_a_kit_or_a_friend_and_the_vault_ends_at_zero(
     evm, first, outcry, monkeypatch, tmp_path
 ):

@@ -168,7 +168,7 @@ def node(world, outcry):  # noqa: ARG001  # it changes the folder first
 
 
 @pytest.mark.long
-@on_forks_too(pytest.mark.full)
+@on_forks_too(pytest.mark.long)
 def test_owners_and_lenders_empty_the_vault(world, vault_of, node, outcry):
     vault = vault_of(accounts=True)
     assert "outcry lend redeem" in vault.run("lea", "exit").out
@@ -251,7 +251,7 @@ def test_a_debt_above_its_pledges_is_paid_only_if_it_is_named(vault_of):
 
 
 @pytest.mark.long
-@on_forks_too(pytest.mark.full)
+@on_forks_too(pytest.mark.long)
 def test_a_debt_in_the_coin_of_the_chain_comes_with_the_first_pledge(vault_of):
     plans = [*PLANS]
     plans[USD_TOKEN] = TokenDeployment("ETH", checksum_address(bytes(20)), 15, 1_000)
@@ -281,7 +281,7 @@ def test_an_owner_without_money_pays_with_pledges_by_a_kit(vault_of, outcry, mon
 
 
 @pytest.mark.long
-@on_forks_too(pytest.mark.full)
+@on_forks_too(pytest.mark.long)
 def test_others_send_shares_and_free_pledges_but_pay_no_debt(world, vault_of, monkeypatch):
     vault = vault_of().end()
     vault.bench.send("stop", 0)

@@ -101,7 +101,7 @@ def paid(outcry):
 
 
 @pytest.mark.long
-@on_forks_too(pytest.mark.full)
+@on_forks_too(pytest.mark.long)
 def test_the_vault_is_emptied_of_accounts_and_notes(exchange, outcry, paid, tmp_path):
     vault = exchange.bench.deployment.vault_bytes
     waiting = [("account 0", False), ("private notes", False)]
@@ -162,7 +162,7 @@ def test_a_run_proves_the_largest_notes_and_the_next_one_goes_on(
 
 
 @pytest.mark.long
-@on_forks_too(pytest.mark.full)
+@on_forks_too(pytest.mark.long)
 def test_a_kit_pays_accounts_by_its_program_and_notes_by_its_log(
     exchange, outcry, paid, evm, monkeypatch, tmp_path
 ):

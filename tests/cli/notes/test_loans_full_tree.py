@@ -45,7 +45,7 @@ def quote_once_without_surcharge(monkeypatch):
     monkeypatch.setattr(Viewer, "loans", outdated)
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_a_surcharge_is_shown_and_paid_up_to_what_the_borrower_allows(cluster, run, monkeypatch):
     for words in "private shield 3 ETH", "private shield 200 USD", "lend 100", "loan open":
         run(words)

@@ -207,7 +207,7 @@ def test_an_opening_says_that_its_fee_is_lacking(run):
     refused(run, "loan open --fee-token BTC", NotesTooSmall, "the fee is", "shield AMOUNT BTC")
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_an_unusable_record_stops_each_private_command(mine, run, wallets, monkeypatch):
     folder = f"{wallets[0]}.under-way"
     for words in (

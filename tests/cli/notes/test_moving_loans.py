@@ -16,7 +16,7 @@ from outcry.settlement.evm import local_chain
 from tests.cli.test_moving import wait_until_final
 from tests.client.single_node import STAKING, running_validator
 
-pytestmark = [pytest.mark.cluster, pytest.mark.long]
+pytestmark = pytest.mark.cluster
 
 OPERATOR = Wallet.from_hex("0c" * 32)
 RULES = {
@@ -34,7 +34,7 @@ def networks(tmp_path_factory):
             yield old, new
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_a_move_names_the_commands_that_free_shares_and_pledges(networks, outcry, monkeypatch):
     def run(words):
         done = outcry(*words.split())

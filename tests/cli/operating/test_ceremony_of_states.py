@@ -175,7 +175,7 @@ def test_deployed_keys_that_only_name_the_ceremony_are_refused(ceremony, monkeyp
     assert not is_verified(forged)
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_a_ceremony_for_the_real_statements_ends_in_proofs(ceremony, tmp_path, monkeypatch):
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     keys = finished(ceremony, "1")

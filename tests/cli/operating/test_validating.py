@@ -150,7 +150,6 @@ def test_a_genesis_file_is_copied_and_checked(told: Outcry, network: Living) -> 
 
 
 @pytest.mark.long
-@pytest.mark.essential
 @pytest.mark.usefixtures("_held_epochs")
 def test_an_operators_life(told: Outcry, network: Living) -> None:
     config, mine = make(told, network, "eve"), wallet(EVE)
@@ -250,7 +249,6 @@ def test_who_leaves_between_election_and_entry_is_not_told_to_stop_too_early(
 
 
 @pytest.mark.exhaustive
-@pytest.mark.essential
 @pytest.mark.parametrize("lack", [{"ready": False}, {"height": 0}], ids=str)
 def test_a_node_that_has_not_caught_up_is_not_registered(
     told: Outcry, network: Living, lack: dict[str, Any]

@@ -135,7 +135,6 @@ def test_turns_for_which_a_leader_is_passed_over_are_missed_too():
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_every_miss_is_named_by_its_block_and_round():
     world = SetWorld(5, five, seed=5, epoch_ms=EPOCH_MS)
     for index in range(4):
@@ -166,7 +165,6 @@ def test_every_miss_is_named_by_its_block_and_round():
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_misses_beyond_the_bound_are_counted_and_not_named():
     world = SetWorld(5, five, seed=5, epoch_ms=EPOCH_MS)
     trade(world, 1_000)

@@ -7,7 +7,7 @@ from tests.devnet.lab.simulation.test_full_node import Cluster
 VOTERS = 34
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_whole_nodes_agree_on_a_set_of_more_than_32_voters():
     cluster = Cluster(VOTERS, staking=True, epoch_ms=400)
     first, *_, last = cluster.nodes

@@ -65,7 +65,6 @@ def test_a_day_old_copy_trades_restarts_pays_out_and_lets_a_node_join(tmp_path):
 
 
 @pytest.mark.cluster
-@pytest.mark.full
 def test_the_benchmark_runs_with_and_without_local_snapshots(monkeypatch):
     monkeypatch.setenv(PROCESSES_VARIABLE, "2")
     rows = measure(1, TINY, LoadPlan(10, 2, TINY.accounts, sealed=True))

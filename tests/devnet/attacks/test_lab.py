@@ -83,7 +83,7 @@ def test_faster_links_win_more_races(report):
     assert first.reports < last.reports
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_the_same_seed_gives_the_same_report():
     one, other, third = (
         msgspec.json.encode(attack(trials=TRIALS_MIN, seed=seed)) for seed in (5, 5, 6)

@@ -143,7 +143,7 @@ def test_a_wallet_without_an_account_deposits_from_one_chain_and_withdraws_to_an
     start_solver(cluster)
 
 
-@pytest.mark.full
+@pytest.mark.long
 @pytest.mark.parametrize("step", ["locked", "paid", "confirmed", "ended"])
 @pytest.mark.parametrize(("direction", "chain"), list(product(COMMANDS, ("base", "solana"))))
 def test_a_swap_completes_after_both_sides_are_killed(cluster, viewer, direction, chain, step):
@@ -170,7 +170,7 @@ def _short_turns(cluster):
     restart(usual)
 
 
-@pytest.mark.full
+@pytest.mark.long
 @pytest.mark.usefixtures("_short_turns")
 @pytest.mark.parametrize(
     ("away", "direction", "chain", "status"),
@@ -203,7 +203,7 @@ def test_a_side_that_vanishes_gets_the_payment_later_by_its_key_alone(
     trader.check(status)
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_the_manuals_commands_work_after_a_restart(tmp_path, monkeypatch):
     def outcry(typed):
         words = [sys.executable, "-m", "outcry.cli.main", *shlex.split(typed)[1:]]

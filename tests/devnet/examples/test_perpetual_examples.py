@@ -17,7 +17,7 @@ from outcry.exchange.money.system_accounts import insurance_address
 from outcry.settlement import Chain, Exits, dev_key
 from tests.devnet.scenarios import BTC, ETH, USD, done, enter, good, move, together, trade, until
 
-pytestmark = [pytest.mark.cluster, pytest.mark.long]
+pytestmark = pytest.mark.cluster
 
 NEVER_MS = 10**15
 SILENCE_S = 5  # nobody stops the vault before the test does
@@ -250,7 +250,7 @@ async def everybody_leaves(cluster, owed):
         assert [await chain.token_balance(token, vault) for token in range(4)] == [0] * 4
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_the_examples_hold_and_the_vault_pays_all_if_the_network_dies(outcry_clusters):
     cluster = outcry_clusters(
         validators=5, traders=2, funding_ms=NEVER_MS, insurance_usd=0, silence_s=SILENCE_S

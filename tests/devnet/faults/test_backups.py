@@ -14,14 +14,13 @@ from tests.devnet.faults.test_failures import metric, status
 from tests.devnet.scenarios import start_load, until
 from tests.sizes import sized
 
-pytestmark = [pytest.mark.cluster, pytest.mark.long]
+pytestmark = pytest.mark.cluster
 
 TRIES, LACKING_MIN = sized((3, 1), (10, 6))
 EPOCH_MS = 15_000
 BYSTANDER = "v0"
 
 
-@pytest.mark.essential
 async def test_backups_restored_at_random_moments_contradict_nothing(outcry_clusters):
     cluster = await trio.to_thread.run_sync(
         lambda: outcry_clusters(validators=5, epoch_ms=EPOCH_MS, traders=2)

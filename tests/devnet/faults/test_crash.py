@@ -113,8 +113,6 @@ def test_a_price_that_is_set_becomes_the_index(outcry_cluster):
 
 
 @pytest.mark.cluster
-@pytest.mark.long
-@pytest.mark.full
 async def test_a_network_without_simulated_prices_gets_a_next_step(outcry_clusters):
     cluster = outcry_clusters(validators=1, gateways=1, traders=2)
     await says(cluster, "price")

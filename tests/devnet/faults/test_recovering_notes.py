@@ -14,8 +14,6 @@ EPOCH_MS = 10_000
 
 
 @pytest.mark.cluster
-@pytest.mark.long
-@pytest.mark.full
 async def test_a_phrase_finds_and_spends_its_notes_through_a_node_that_has_just_joined(
     outcry_clusters, monkeypatch, tmp_path
 ):

@@ -82,7 +82,6 @@ def surcharges(world, token=ETH_TOKEN):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.essential
 @pytest.mark.parametrize("gains", [True, False])
 def test_the_fee_doubles_only_for_the_token_and_direction_that_are_used(fill, gains):
     world = lent()

@@ -7,7 +7,6 @@ from benchmarks.support.workload import CANCEL, FLOWS, generate
 
 
 @pytest.mark.exhaustive
-@pytest.mark.essential
 @pytest.mark.parametrize("flow", FLOWS)
 def test_a_seed_gives_one_flow(flow):
     first, again = (generate(flow, messages=400, seed=3) for _ in range(2))

@@ -138,7 +138,7 @@ def test_without_the_extra_the_error_names_it(monkeypatch):
         HeldCredential.request(KEYS.public)
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_new_keys_prove_only_for_their_own_issuer():
     keys = IssuerKeys.generate("Other", ["de"])
     held, request = HeldCredential.request(keys.public)

@@ -10,7 +10,7 @@ from outcry.features.marketplace.client.drafts import DraftVariant, ListingDraft
 from tests.devnet.conftest import outcry_clusters  # noqa: F401
 from tests.waiting import wait_until
 
-pytestmark = [pytest.mark.cluster, pytest.mark.long, pytest.mark.full]
+pytestmark = pytest.mark.cluster
 
 
 def test_a_denied_bundle_moves_and_stays_denied_after_a_restart(outcry_clusters):  # noqa: F811

@@ -27,7 +27,7 @@ runpy.run_module("outcry.node", run_name="__main__")
 
 
 @pytest.mark.process
-@pytest.mark.parametrize("processes", [2, pytest.param(1, marks=pytest.mark.full)])
+@pytest.mark.parametrize("processes", [2, pytest.param(1, marks=pytest.mark.long)])
 def test_a_validator_makes_blocks_after_steps_in_both_directions(tmp_path, processes):
     def events(name):
         lines = log.read_text().split("\n")[:-1]

@@ -17,9 +17,7 @@ def workers():
 
 
 @pytest.mark.process
-@pytest.mark.parametrize(
-    "fate", [pytest.param(signal.SIGKILL, marks=pytest.mark.essential), signal.SIGSTOP]
-)
+@pytest.mark.parametrize("fate", [signal.SIGKILL, signal.SIGSTOP])
 async def test_every_fill_is_found_while_the_process_fails_and_is_replaced(
     tmp_path, monkeypatch, fate
 ):

@@ -13,7 +13,7 @@ from outcry.primitives.ipfs.cid import to_text
 from outcry.privacy.keys import ProvingKeys, kept_at
 from tests.waiting import wait_until
 
-pytestmark = [pytest.mark.cluster, pytest.mark.full]
+pytestmark = pytest.mark.cluster
 
 
 def test_the_keys_outlive_the_validator_that_had_them(tmp_path, monkeypatch):

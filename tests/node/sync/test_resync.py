@@ -118,7 +118,6 @@ def assert_unchanged(world, node):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.essential
 @pytest.mark.parametrize("having", [0, 1], ids=["all have pruned", "one withholds its blocks"])
 async def test_a_stuck_node_takes_a_snapshot_and_keeps_what_only_it_has(world, having):
     node = stuck_node(world)
@@ -128,7 +127,6 @@ async def test_a_stuck_node_takes_a_snapshot_and_keeps_what_only_it_has(world, h
 
 
 @pytest.mark.exhaustive
-@pytest.mark.essential
 @pytest.mark.parametrize(
     "network",
     [{"pruned": 0}, {"pruned": 0, "having": 1}, {"having": 2}, {"signers": 2}],

@@ -112,7 +112,7 @@ def test_a_withdrawal_without_a_payment_is_taken_back(page, wallet, solver, monk
     assert lock_of(solver, wallet).status == "taken_back"
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_a_rejected_payment_returns_the_lock(page, wallet, base, solver):
     wallet.refusing.add(PAY)
     begin(page, "Deposit")
@@ -120,7 +120,7 @@ def test_a_rejected_payment_returns_the_lock(page, wallet, base, solver):
     assert (usdc(base, wallet), lock_of(solver, wallet).status) == (500, "returned")
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_a_payment_that_is_confirmed_after_the_swaps_end_comes_back(page, wallet, base, solver):
     wallet.holds = True
     begin(page, "Deposit")
@@ -139,7 +139,7 @@ def test_a_payment_that_is_confirmed_after_the_swaps_end_comes_back(page, wallet
     assert usdc(base, wallet) == 500
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_another_browser_continues_a_deposit_of_the_coin(page, sign_in, wallet, base):
     base.finality_s = math.inf
     begin(page, "Deposit", "0.01", "ETH")
@@ -154,7 +154,7 @@ def test_another_browser_continues_a_deposit_of_the_coin(page, sign_in, wallet, 
     assert set(wallet.asked()) - {SWITCH} == {"personal_sign"}
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_a_page_without_the_chain_or_the_wallet_still_warns(page, sign_in, node, wallet, base):
     base.finality_s = math.inf
     begin(page, "Withdraw")
@@ -167,7 +167,7 @@ def test_a_page_without_the_chain_or_the_wallet_still_warns(page, sign_in, node,
     expect(warning(other)).to_contain_text("100 USD to another chain")
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_the_sdk_finishes_a_withdrawal_of_the_page(page, node, wallet, base, tmp_path, monkeypatch):
     base.finality_s = math.inf
     begin(page, "Withdraw")
@@ -181,7 +181,7 @@ def test_the_sdk_finishes_a_withdrawal_of_the_page(page, node, wallet, base, tmp
     assert usdc(base, wallet) > 590
 
 
-@pytest.mark.full
+@pytest.mark.long
 @pytest.mark.usefixtures("base")
 def test_the_built_in_wallet_deposits_what_the_faucet_gives(visit):
     page = visit()
@@ -195,7 +195,7 @@ def test_the_built_in_wallet_deposits_what_the_faucet_gives(visit):
     expect(dialog(page)).to_contain_text(ARRIVED)
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_a_solvers_refusal_is_explained(page, wallet, solver, monkeypatch):
     async def overlook(address, *asset, **options):
         return 0 if address == wallet.address else await balance(address, *asset, **options)
@@ -208,7 +208,7 @@ def test_a_solvers_refusal_is_explained(page, wallet, solver, monkeypatch):
     assert PAY not in wallet.asked()
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_an_expired_withdrawal_ends_only_by_a_proof_of_absence(page, solver):
     expire = """name => new Promise(done => {
       indexedDB.open(name).onsuccess = ({ target }) => {

@@ -152,7 +152,7 @@ class Day:
 
 
 @pytest.mark.parametrize("seed", sized([1], [2, 3]))
-@pytest.mark.full
+@pytest.mark.long
 def test_the_page_shows_what_the_api_says_live_and_reloaded(seed, node, cluster, visit):
     wallet = BrowserWallet(cluster.layout)
 

@@ -162,7 +162,7 @@ def test_a_payment_that_a_closed_tab_has_left_is_finished_once(visit, ann):
     assert moved(payee, Kind.RECEIVED) == [7_000_000]
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_a_payment_that_arrives_after_its_tab_has_closed_is_shown_as_executed(visit, ann):
     page, payee = import_key(visit(path=PATH), ann), ann.notes.wallet(Wallet.create())
     assert close_while_paying(another_tab(page), payee)().ok
@@ -173,7 +173,7 @@ def test_a_payment_that_arrives_after_its_tab_has_closed_is_shown_as_executed(vi
     expect(left).to_be_hidden()
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_two_tabs_that_confirm_one_payment_pay_once(visit, ann):
     page, payee = import_key(visit(path=PATH), ann), ann.notes.wallet(Wallet.create())
     other = review(another_tab(page), "Pay", amount="7", to=payee.address)
@@ -185,7 +185,7 @@ def test_two_tabs_that_confirm_one_payment_pay_once(visit, ann):
     assert moved(payee, Kind.RECEIVED) == [7_000_000]
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_all_notes_are_merged_and_withdrawn(visit, ann):
     for amount in (5, 6):
         ann.confirm(ann.shield("USD", amount))
@@ -200,7 +200,7 @@ def test_all_notes_are_merged_and_withdrawn(visit, ann):
     assert withdrawal.units + withdrawal.fee + merge.fee == 10_011_000_000
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_the_page_lends_borrows_repays_and_redeems(visit, ann):
     page, shielded = visit(path="#/loans"), ann.notes.wallet(ann.wallet)
     press(page, "Open your private wallet")
@@ -238,7 +238,7 @@ def test_the_page_lends_borrows_repays_and_redeems(visit, ann):
     assert (position.debt, position.pledges, shielded.lent().shares) == (0, {}, 0)
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_shares_are_bought_from_notes_and_redeemed(node, visit, ann):
     page, shielded = import_key(visit(path=PATH), ann), ann.notes.wallet(ann.wallet)
     expect(fact(review(page, "Buy", "Private liquidity"), "Proofs")).to_have_text("2")
@@ -257,7 +257,7 @@ def test_shares_are_bought_from_notes_and_redeemed(node, visit, ann):
     expect(dialog).to_contain_text("Privacy score 1.")
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_a_ticket_is_cancelled_and_another_becomes_shares(node, sign_in, ann):
     page = import_key(sign_in(path=PATH, screen=PHONE, color_scheme="light"), ann)
     tickets = rows(page, "Your tickets")

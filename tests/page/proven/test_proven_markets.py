@@ -144,7 +144,7 @@ def deposit_100(page):
     press(move, "Close")
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_no_second_account_is_opened_while_the_first_is_unconfirmed(funded):
     def lag(body):
         body.update(accounts=[]) if "accounts" in body else body["operated"].update(entries=2)
@@ -156,7 +156,7 @@ def test_no_second_account_is_opened_while_the_first_is_unconfirmed(funded):
     expect(buy(funded, "10", "1").get_by_label("Size")).to_have_value("")
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_a_node_cannot_raise_the_fee_of_a_typed_move(funded):
     move = open_move(funded)
     move.get_by_label("From proven").check()
@@ -170,7 +170,7 @@ def test_a_node_cannot_raise_the_fee_of_a_typed_move(funded):
     funded.unroute_all(behavior="wait")
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_a_node_cannot_swap_the_tokens_of_a_typed_order(funded):
     size, swapped = Form(funded).field("Size"), {"base": 1, "quote": 0}
     size.fill("10")

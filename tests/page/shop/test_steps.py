@@ -20,7 +20,7 @@ from tests.page.shop.shopping import (
 from tests.page.trading import fact, press
 from tests.page.wallet import funded
 
-pytestmark = [pytest.mark.long, pytest.mark.full]
+pytestmark = pytest.mark.long
 
 
 @pytest.fixture(scope="module", autouse=True)

@@ -67,7 +67,6 @@ def test_a_safe_deposits_and_withdraws_and_is_asked_for_no_signature(cluster, vi
 
 
 @pytest.mark.long
-@pytest.mark.full
 def test_a_contract_that_is_not_deployed_is_known_by_its_signature(cluster, visit, monkeypatch):
     wallet = funded(cluster.layout, {"USD": 7})
     monkeypatch.setattr(wallet, "_sign", lambda *_: "0x" + "6492" * 160)
@@ -77,7 +76,6 @@ def test_a_contract_that_is_not_deployed_is_known_by_its_signature(cluster, visi
 
 
 @pytest.mark.long
-@pytest.mark.full
 def test_an_account_with_a_delegation_signs_with_its_key(cluster, sign_in):
     wallet = funded(cluster.layout, {"USD": 7})
     fill(cluster.layout, wallet.address)

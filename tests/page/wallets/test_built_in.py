@@ -62,7 +62,6 @@ def test_a_newcomer_trades_in_firefox(address_of):
 
 
 @pytest.mark.long
-@pytest.mark.full
 @pytest.mark.usefixtures("_offer")
 def test_the_wallet_goes_on_after_its_faucet_has_failed(visit):
     page = visit()

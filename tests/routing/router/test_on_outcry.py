@@ -121,7 +121,6 @@ async def signed_but_unsent(start):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.essential
 @pytest.mark.parametrize("is_exact_output", [False, True])
 async def test_a_fill_is_its_quote_and_the_change_of_balances(start, is_exact_output):
     async with start() as program:

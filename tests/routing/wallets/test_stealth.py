@@ -122,7 +122,7 @@ async def test_on_a_devnet_the_next_swap_uses_what_a_stopped_one_has_drawn(world
                 await swap_now(routing, INTENT)
 
 
-@pytest.mark.full
+@pytest.mark.long
 @pytest.mark.usefixtures("quick_proofs")
 async def test_each_slice_sells_the_coin_from_a_new_address(world):
     intent = Intent(1, "GAS", "USD", protection="maximum", strategy="twap", slices=2)
@@ -133,7 +133,7 @@ async def test_each_slice_sells_the_coin_from_a_new_address(world):
     assert (swap.sold, len({fill.account for fill in swap.fills})) == (10**18, 2)
 
 
-@pytest.mark.full
+@pytest.mark.long
 @pytest.mark.usefixtures("quick_proofs")
 async def test_an_address_claims_what_validators_have_not_paid_out(world, monkeypatch):
     monkeypatch.setattr(shielded, "CLAIM_AFTER_S", 0)

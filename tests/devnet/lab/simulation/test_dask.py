@@ -139,7 +139,6 @@ def test_a_dask_cluster_gives_the_same_outcomes(dask: DaskCluster) -> None:
 
 @pytest.mark.process
 @pytest.mark.long
-@pytest.mark.full
 def test_a_worker_killed_in_the_middle_loses_no_seed(dask: DaskCluster) -> None:
     victim = dask.start_worker()
     dask.start_worker()
@@ -227,7 +226,6 @@ def test_a_scheduler_that_does_not_answer_is_refused_in_time(
 
 
 @pytest.mark.exhaustive
-@pytest.mark.essential
 @pytest.mark.parametrize("address", ["", "nonsense://x", "tcp://", "no such name"])
 def test_what_is_no_address_is_refused(address: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("outcry.devnet.lab.simulation.dask_cluster.CONNECT_TIMEOUT_S", 1)

@@ -1,4 +1,4 @@
-"""How long `make test-long` looks for seeds, Twins scenarios and crash points that fail.
+"""How long the tests look for seeds, Twins scenarios and crash points that fail.
 
 `OUTCRY_LONG_MINUTES` says how many minutes of one core all searches take together.
 """

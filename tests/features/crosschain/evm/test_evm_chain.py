@@ -16,12 +16,11 @@ from tests.providers import Told
 
 pytestmark = pytest.mark.endpoint(finality_blocks=None, empty_block_s=None)  # tests steer both
 
-long, full = pytest.mark.long, pytest.mark.full
+long = pytest.mark.long
 HUGE = hex(10**30)
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_a_token_is_paid_once_and_swept_with_its_stipend(scene):
     async with scene.open() as chain:
         cost = await chain.transfer_cost(scene.token)
@@ -83,7 +82,7 @@ async def test_no_error_shows_an_endpoints_key(scene):
 
 
 @long
-@pytest.mark.parametrize("stored", [pytest.param(0, marks=full), 1, 2])
+@pytest.mark.parametrize("stored", [pytest.param(0, marks=long), 1, 2])
 async def test_a_payment_that_is_killed_arrives_once(scene, stored):
     def keep(raw):
         scene.signed += [raw][:stored]
@@ -251,7 +250,7 @@ async def test_a_sweep_leaves_the_data_fee_of_a_rollup(scene):
     assert (scene.holds(scene.joint)[1], await scene.sweep("")) == (1_000, 0)
 
 
-@full
+@long
 async def test_an_empty_wallet_learns_the_cost_of_a_transfer(scene):
     scene.wallet = Wallet.create()
     async with scene.open() as chain:

@@ -67,7 +67,7 @@ def test_an_address_is_watched_without_its_key(outcry, terms, node):
     assert outcry(*watch, "--message").code == 0
 
 
-@pytest.mark.full
+@pytest.mark.long
 @pytest.mark.process
 @pytest.mark.usefixtures("terms")
 def test_on_sigterm_it_withdraws_its_quotes_and_says_what_is_open():

@@ -64,7 +64,7 @@ async def test_requests_at_once_do_not_get_the_same_stock(scene, trader):
     assert (await solver.publish()).quotes[1].units_max == pytest.approx(200 * USD, rel=0.01)
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_open_swaps_are_limited_by_trader_and_in_all(scene, trader):
     await scene.start(trader_swaps_max=1, open_usd_max=500)
     other = scene.node.wallet(USD=500)
@@ -105,7 +105,7 @@ async def test_with_the_phrase_alone_it_finishes_a_swap_while_another_chain_fail
     ]
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_it_serves_both_directions_at_once(node, dev_chain, solver, trader, tmp_path):
     node.advance(301, step=301)  # other solvers' quotes expire
     async with AsyncExitStack() as stack:
@@ -120,7 +120,7 @@ async def test_it_serves_both_directions_at_once(node, dev_chain, solver, trader
     assert scene.solver.ledger.totals().profit_usd > 0
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_an_asset_without_a_token_needs_a_fixed_price(node, solana, solver, tmp_path):
     async with AsyncExitStack() as stack:
         scene = Scene(node, solana, solver, tmp_path, stack)
@@ -145,7 +145,7 @@ async def hedged(scene, trader):
 
 
 @pytest.mark.parametrize(
-    "direction", ["deposit", pytest.param("withdrawal", marks=pytest.mark.full)]
+    "direction", ["deposit", pytest.param("withdrawal", marks=pytest.mark.long)]
 )
 async def test_a_swap_of_different_assets_is_hedged_once_it_is_certain(hedged, trader, direction):
     account, solver = hedged.account, hedged.solver
@@ -177,7 +177,7 @@ async def test_a_trader_swaps_different_assets_at_its_price_and_the_solver_hedge
     assert hedged.solver.ledger.totals().profit_usd > 0
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_a_hedge_without_a_known_outcome_is_not_repeated(hedged, trader, monkeypatch):
     async def trade(*_):
         raise trio.TooSlowError
@@ -191,7 +191,7 @@ async def test_a_hedge_without_a_known_outcome_is_not_repeated(hedged, trader, m
     assert hedged.solver.ledger.totals().unhedged == len(hedged.said("unhedged")) == 1
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_a_deposit_that_was_taken_unpaid_is_not_hedged(hedged, trader):
     solver = await hedged.start(turn_ms=60_000)
     hedged.fund(trader.wallet)
@@ -203,7 +203,7 @@ async def test_a_deposit_that_was_taken_unpaid_is_not_hedged(hedged, trader):
     assert (len(hedged.said("missed")), await hedged.account.fills("XOM-USD")) == (1, [])
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_a_quote_does_not_hold_after_the_market_has_moved(hedged, trader):
     await trader.confirm(await trader.cancel_all())
     with pytest.raises(PairUnpriced):
@@ -227,7 +227,7 @@ async def test_a_trader_is_reminded_when_late_and_before_the_turn_ends(scene, tr
     assert ["outcry crosschain resume" in one.body.text for one in messages] == [True, True]
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_its_trading_key_is_renewed(scene, solver):
     await solver.confirm(await solver.authorize(valid_s=50))
     scene.node.advance(60, step=60)

@@ -18,7 +18,6 @@ long = pytest.mark.long
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_a_wallet_without_an_account_deposits_what_was_quoted(side_of, maker):
     user, heard = await side_of(Wallet.create()), []
     async with maker.answering():
@@ -48,7 +47,7 @@ async def test_a_synchronous_program_withdraws_all_to_another_address(node, sola
 
 
 @long
-@pytest.mark.parametrize("state", [pytest.param("requested", marks=pytest.mark.full), "paid"])
+@pytest.mark.parametrize("state", [pytest.param("requested", marks=pytest.mark.long), "paid"])
 async def test_a_repeated_call_continues_the_interrupted_one(user, maker, state):
     def interrupt(swap):
         if swap.state == state:
@@ -64,7 +63,7 @@ async def test_a_repeated_call_continues_the_interrupted_one(user, maker, state)
     assert (len(asked), await user.money()) == (1, (600, 1_399))
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_two_equal_calls_at_once_are_two_swaps(user, maker):
     async with maker.answering(), trio.open_nursery() as nursery:
 
@@ -95,7 +94,7 @@ async def test_a_refused_quote_is_not_replaced_by_a_worse_one_unseen(user, maker
     assert (await user.swaps.quote_deposit("USDC", 100, "solana")).solver == maker.client.address
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_an_unpaid_withdrawal_comes_back_by_itself(node, user, maker):
     async def never_pay(request):
         await maker.open(request)

@@ -85,7 +85,7 @@ async def test_no_swap_begins_while_the_clock_is_ahead(user, maker, node, monkey
     assert user.journal.entries() == []
 
 
-@pytest.mark.parametrize("call", ["resume", pytest.param("deposit", marks=pytest.mark.full)])
+@pytest.mark.parametrize("call", ["resume", pytest.param("deposit", marks=pytest.mark.long)])
 async def test_the_next_call_repeats_a_sweep_that_a_fork_has_undone(user, maker, solana, call):
     terms = await taken_withdrawal(user, maker)
     solana.finality_s = math.inf

@@ -66,7 +66,7 @@ async def test_nothing_is_paid_if_another_program_returns_the_lock_meanwhile(use
     assert await user.money() == (1_000, 1_000)
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_an_old_copy_of_the_journal_returns_no_paid_lock(user, maker):
     terms, copy = await user.opened("deposit", maker), journal.SwapJournal(user.client.network)
     copy.begin(terms)
@@ -85,7 +85,7 @@ async def test_a_payment_counts_when_its_gas_is_final_too(user, maker, solana):
     assert seen == [Payment.MISSING, Payment.SHORT, Payment.PENDING]
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_a_lock_is_taken_back_without_its_chain_and_with_an_expired_key(user, maker, node):
     await user.client.confirm(await user.client.authorize(valid_s=60))
     runner = user.runner(await user.opened("withdrawal", maker))
@@ -130,7 +130,7 @@ async def test_a_lock_is_not_closed_while_its_payment_can_arrive(user, maker):
     assert await user.swaps.pending() == []
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_a_run_outlives_its_node_and_says_so(user, maker):
     terms, heard = await confirmed_deposit(user, maker), []
 
@@ -144,7 +144,7 @@ async def test_a_run_outlives_its_node_and_says_so(user, maker):
     assert (heard[0].fault, heard[-1].state) == (DOWN, "completed")
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_a_wait_of_a_day_takes_a_step_a_minute(autojump_clock):  # noqa: ARG001
     wallet = Wallet.create()
     terms = some_terms(solver=wallet.account, turn_ms=86_400_000)

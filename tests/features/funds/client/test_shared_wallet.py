@@ -11,7 +11,7 @@ from outcry.features.funds.types.actions import AppointTreasury
 from tests.features.funds.local_fund import FUND, resolve
 from tests.routing.commands.test_safe import BUILD
 
-pytestmark = [pytest.mark.long, pytest.mark.full]
+pytestmark = pytest.mark.long
 
 VAULT = True
 NOBODY = "0x" + "00" * 20

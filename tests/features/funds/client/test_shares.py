@@ -119,7 +119,7 @@ def test_commands_trade_shares_and_prove_their_origin(run, alice, notes):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("is_real", [False, pytest.param(True, marks=pytest.mark.full)])
+@pytest.mark.parametrize("is_real", [False, pytest.param(True, marks=pytest.mark.long)])
 def test_shares_from_two_origins_have_none(node, alice, skip_minute, monkeypatch, is_real):
     if is_real:
         monkeypatch.setattr(keys, "kept_keys", kept_keys)
@@ -139,7 +139,7 @@ def test_shares_from_two_origins_have_none(node, alice, skip_minute, monkeypatch
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("after", [True, pytest.param(False, marks=pytest.mark.full)])
+@pytest.mark.parametrize("after", [True, pytest.param(False, marks=pytest.mark.long)])
 def test_an_interrupted_trade_is_made_once(notes, after):
     for trade, held in (
         (lambda: notes.buy_shares(FUND, SIZE), SIZE),
@@ -178,7 +178,6 @@ def test_a_relayer_checks_the_second_proof_and_its_fee(alice, notes, monkeypatch
 
 
 @pytest.mark.long
-@pytest.mark.full
 def test_an_own_account_brings_a_purchase_but_not_through_the_vault(run, alice, notes):
     assert "privacy score 1:" in run(f"fund buy 192 {SIZE} --through-account --yes")
     assert shares_of(notes) == SIZE
@@ -187,7 +186,6 @@ def test_an_own_account_brings_a_purchase_but_not_through_the_vault(run, alice, 
 
 
 @pytest.mark.long
-@pytest.mark.full
 def test_a_fund_above_the_price_takes_and_pays_only_its_base_token(node, notes):
     resolve(node, OpenFund(FUND + 1, 0, -5, STRANGER))
     assert notes.buy_shares(FUND + 1, 250, "USD").movements[1].units == 0

@@ -251,7 +251,7 @@ def test_a_room_reaches_the_arbiter_without_its_founder_and_admits_no_strangers_
 @pytest.mark.long
 @pytest.mark.outcry(realtime=True)
 @pytest.mark.usefixtures("_cheap_stamps")
-@pytest.mark.full
+@pytest.mark.long
 def test_the_talk_in_an_arbiters_group_outlasts_an_appeal(seller, buyer, connect, talk):
     take(arbiter := connect(), "register_arbiter", 10_000, 2, ["en"])
     buy(buyer, sell(seller, arbiters=[arbiter.address]), arbiter=arbiter.address)

@@ -180,7 +180,7 @@ def test_a_validator_commits_only_with_gas_to_spare_for_rollup_blocks(operate, m
     own.node.wait_for_proofs()
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_a_validator_without_a_bond_says_so_and_commits_once_it_has_one(operate):
     own = operate()
     with StatesChain([own.node.evm], own.chain.deployment, own.keys.evm) as chain:
@@ -194,7 +194,7 @@ def test_a_validator_without_a_bond_says_so_and_commits_once_it_has_one(operate)
     own.node.wait_for_proofs()
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_a_validator_without_keys_commits_nothing(operate, tmp_path, monkeypatch):
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     own = operate('keys = "nowhere"')
@@ -204,7 +204,7 @@ def test_a_validator_without_keys_commits_nothing(operate, tmp_path, monkeypatch
     assert "E773" in own.http.get("/v1/proven/exit-key").text
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_the_state_of_a_stopped_vault_is_closed_and_its_uncommitted_block_is_void(operate):
     own = operate("provers = 0")
     with DevChain(own.node.evm) as chain:
@@ -257,7 +257,7 @@ def test_a_proved_block_is_sent_again_after_a_fork_and_final_once_confirmed(oper
     own.reach("final_blocks", 1)
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_a_validator_says_so_while_its_chain_lacks_a_final_block(operate, monkeypatch):
     own, true = operate("provers = 0"), LedgerPosition.of
     with monkeypatch.context() as patch:
@@ -267,7 +267,7 @@ def test_a_validator_says_so_while_its_chain_lacks_a_final_block(operate, monkey
     wait_until(lambda: not own.trouble())
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_a_committed_block_is_proved_under_later_terms_that_do_not_fit(operate, monkeypatch):
     own = operate()
     wallet = operator_wallet(Cluster(own.node.layout.root), "v0")

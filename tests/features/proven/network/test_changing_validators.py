@@ -12,7 +12,7 @@ from tests.devnet.test_joining import events, quiet
 from tests.features.proven.network import rig
 from tests.features.proven.network.rig import on_chain
 
-pytestmark = [pytest.mark.cluster, pytest.mark.full]
+pytestmark = pytest.mark.cluster
 
 PROVERS = ["v1", "v2"]
 

@@ -48,7 +48,6 @@ async def test_bots_trade_in_the_proven_market_until_ctrl_c(cluster):
 
 
 @pytest.mark.cluster
-@pytest.mark.full
 async def test_a_killed_start_is_continued_and_after_a_restart_its_hint_gives_a_final_trade(
     cluster,
 ):

@@ -174,13 +174,13 @@ def test_wrong_terms_get_no_vote(proven, right, wrong, refusal):
     assert refusal in proven("vote", FILE, "--yes", code=1)
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_a_further_token_is_listed_at_the_end(node, proven):
     last = node.genesis.exchange.tokens[-1].symbol
     assert proven("add-token", FILE, last, "--yes") == {"tokens": ["XOM", "USD", last]}
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_forwarded_fees_open_the_provers_account(node):
     contract, provers = node.terms.location.contract, provers_address(node.genesis.network_id())
     place = [node.evm], "0x" + contract.hex(), 1

@@ -58,7 +58,7 @@ def interrupt():
     raise KeyboardInterrupt
 
 
-@pytest.mark.parametrize("is_killed", [False, pytest.param(True, marks=pytest.mark.full)])
+@pytest.mark.parametrize("is_killed", [False, pytest.param(True, marks=pytest.mark.long)])
 def test_a_trader_moves_once_despite_crashes_trades_and_leaves_without_nodes(
     proven_template, tmp_path, run, outcry, monkeypatch, is_killed
 ):

@@ -76,7 +76,7 @@ def dearest_block(rig, puppet, state, pieces, first_author):
     return state.made_up(slots, LARGE_PIECE, [one.extra for one in registered], runs)
 
 
-@pytest.mark.full
+@pytest.mark.long
 @pytest.mark.parametrize("rules", forks())
 def test_deployment_and_the_dearest_block_claim_and_share_fit_a_transaction(rules, monkeypatch):
     """Under Amsterdam the gas beyond 2^24 pays only for new state."""

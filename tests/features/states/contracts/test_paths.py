@@ -63,7 +63,7 @@ def test_an_exit_takes_less_gas_than_the_aim_and_what_commands_expect(rig, one):
     assert by_path - by_proof == pytest.approx(PATH_GAS, rel=0.05)
 
 
-@pytest.mark.full
+@pytest.mark.long
 @pytest.mark.parametrize("rules", forks())
 def test_the_deployment_and_an_exit_fit_each_fork(rules, monkeypatch):
     monkeypatch.setattr("outcry.settlement.endpoints.ANSWER_TIMEOUT_S", 300)  # EthereumJS is slow

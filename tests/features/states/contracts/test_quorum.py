@@ -235,7 +235,7 @@ def test_a_quorum_adds_the_gas_that_sizing_expects(rig, validators):
     assert gas["commit"] == pytest.approx(quorum_gas(validators), rel=0.01)
 
 
-@pytest.mark.full
+@pytest.mark.long
 @pytest.mark.parametrize("rules", forks())
 def test_the_calls_of_the_largest_set_fit_a_transaction(rules, monkeypatch):
     monkeypatch.setattr("outcry.settlement.endpoints.ANSWER_TIMEOUT_S", 300)  # EthereumJS is slow

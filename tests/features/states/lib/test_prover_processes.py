@@ -98,7 +98,7 @@ async def test_a_dask_worker_gets_the_key_and_no_result_runs_code(cluster, tmp_p
     assert [path.stem for path in tmp_path.glob("cache/outcry/*.key")] == [KEYS.small.file.hex()]
 
 
-@pytest.mark.full
+@pytest.mark.long
 async def test_proving_outlasts_a_dask_worker_and_the_connection(cluster, children):
     first = cluster.start_worker()
     async with open_provers(KEYS, dask=cluster.address) as provers:

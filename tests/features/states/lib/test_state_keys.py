@@ -51,7 +51,7 @@ def test_the_development_keys_are_for_the_present_rows():
     }
 
 
-@pytest.mark.full
+@pytest.mark.long
 def test_each_development_key_is_what_deriving_gives():
     assert [keys.derived_file(size)[0] for size in DEVELOPMENT_SIZES] == [*development_circuits()]
 
