@@ -21,6 +21,7 @@ from outcry.primitives.formats import WRITTEN_LATER, is_later
 PENDING_ITEMS_MAX = 4_096  # with so many records, a further payment is refused with E571
 SIGNATURES_KEPT_ITEMS_MAX = 4  # in a locked record: the first, and the newest
 KEPT_MS = 30 * 86_400_000  # what nobody has asked for since is forgotten
+THROUGH_VAULT = "request to "  # begins the `wanted` of a payment that is a request to the vault
 _FORMAT = "outcry/under-way/1"
 _IF_DAMAGED = "check whether your last payment was made, and then move the file away"
 _IF_INACCESSIBLE = "make the folder readable and writable, or free some disk space"
@@ -59,16 +60,25 @@ class PendingTransaction(msgspec.Struct, eq=False):
 
 
 class PendingTransactions:
-    """The pending payments of one wallet. Errors of reading and writing: `RecordUnusable`."""
+    """The pending payments of one wallet. Errors of reading and writing: `RecordUnusable`.
+
+    Several programs can wait for one transaction, such as a deposit. But the record of a payment
+    through the vault is *exclusive*: one call at a time holds it across all processes, so an equal
+    call beside it is a payment of its own. An exclusive record that no call holds is not kept in
+    memory, because another program may end it.
+    """
 
     def __init__(self, store: RecordStore | None = None) -> None:
         self._store = (store or wallet_store(None, "under-way")).raising(_unusable)
         self._kept: dict[str, PendingTransaction] = {}
         self._held: set[str] = set()
+        self._locks: dict[str, ExitStack] = {}  # of the exclusive ones among them
         self._settled: dict[str, PendingTransaction] | None = None  # see `keeping_settled`
 
     def move_to(self, store: RecordStore) -> None:
         """Use another store, and copy to it the records that this process has in memory."""
+        for key, lock in self._locks.items():
+            store.acquire(key, lock, if_supported=True)
         store = store.raising(_unusable)
         for record in list(self._kept.values() if self._store.folder else self._all()):
             _write(store, record, record.signed)
@@ -149,8 +159,18 @@ class PendingTransactions:
         self.end(record)
 
     def release(self, record: PendingTransaction) -> None:
-        """Leave a record to the next call for the same payment, unless it has ended."""
-        self._held.discard(record.key)
+        """Leave a record to the next call for the same payment, unless it has ended.
+
+        An exclusive one stays locked while another call or `keeping_settled` has it.
+        """
+        key = record.key
+        if self._is_exclusive(record):
+            if self._kept.get(key, record) is not record or key in (self._settled or ()):
+                return
+            self._kept.pop(key, None)
+        self._held.discard(key)
+        if lock := self._locks.pop(key, None):
+            lock.close()
 
     def end(self, record: PendingTransaction) -> None:
         """Delete a record, because its outcome is known."""
@@ -200,13 +220,34 @@ class PendingTransactions:
                 if tx in record.hashes:
                     self.settle(record)
 
+    def _is_exclusive(self, record: PendingTransaction, /) -> bool:
+        return record.wanted.startswith(THROUGH_VAULT)
+
     def _hold(self, record: PendingTransaction) -> bool:
+        if self._is_exclusive(record):
+            if not self._store.acquire(record.key, lock := ExitStack(), if_supported=True):
+                return False
+            self._locks[record.key] = lock
         self._kept[record.key] = record
         self._held.add(record.key)
         return True
 
     def _resume(self, record: PendingTransaction) -> bool:
-        return self._hold(record)
+        """Hold a record. An exclusive one is read again: its last holder may have changed it."""
+        if not self._hold(record):
+            return False
+        if not self._is_exclusive(record):
+            return True
+        try:
+            stored = self._read(record.key)
+        except RecordUnusable:
+            self.release(record)
+            raise
+        if stored is None:
+            self.end(record)
+            return False
+        record.signed[:], record.actions = stored.signed, stored.actions
+        return True
 
     def _all(self) -> Iterator[PendingTransaction]:
         yield from list(self._kept.values())
@@ -230,54 +271,14 @@ class PendingTransactions:
 
 
 class LockedTransactions(PendingTransactions):
-    """Pending payments, each held by one call at a time across all processes.
-
-    A record that no call holds is not kept in memory, because another program may end it.
-    """
-
-    def __init__(self, store: RecordStore | None = None) -> None:
-        super().__init__(store)
-        self._locks: dict[str, ExitStack] = {}
-
-    def move_to(self, store: RecordStore) -> None:
-        """Use another store, in which the held records are locked too."""
-        for key, lock in self._locks.items():
-            store.acquire(key, lock, if_supported=True)
-        super().move_to(store)
+    """Pending envelopes and signed withdrawals, all of which are exclusive."""
 
     def add(self, record: PendingTransaction, raw: bytes) -> None:
         """Store another signature with the same nonce, before it is sent."""
         newest = [*record.signed[1:], raw][1 - SIGNATURES_KEPT_ITEMS_MAX :]
         _write(self._store, record, [record.signed[0], *newest])
 
-    def release(self, record: PendingTransaction) -> None:
-        """Unlock a record for the next call for the same payment, unless it is still in use."""
-        if self._kept.get(record.key, record) is not record or record.key in (self._settled or ()):
-            return
-        super().release(record)
-        self._kept.pop(record.key, None)
-        if lock := self._locks.pop(record.key, None):
-            lock.close()
-
-    def _hold(self, record: PendingTransaction) -> bool:
-        if not self._store.acquire(record.key, lock := ExitStack(), if_supported=True):
-            return False
-        self._locks[record.key] = lock
-        return super()._hold(record)
-
-    def _resume(self, record: PendingTransaction) -> bool:
-        """Lock a record and read it again, because its last holder may have changed or ended it."""
-        if not self._hold(record):
-            return False
-        try:
-            stored = self._read(record.key)
-        except RecordUnusable:
-            self.release(record)
-            raise
-        if stored is None:
-            self.end(record)
-            return False
-        record.signed[:], record.actions = stored.signed, stored.actions
+    def _is_exclusive(self, _record: PendingTransaction, /) -> bool:
         return True
 
 

@@ -72,6 +72,17 @@ def test_programs_that_wait_for_the_same_know_what_each_has_signed(path):
     assert found.signed == note.signed == [b"raw", b"dearer", b"dearest"]
 
 
+def test_a_payment_through_the_vault_is_resumed_only_after_its_program_has_left_it(path):
+    first, second = PendingTransactions(beside(path)), PendingTransactions(beside(path))
+    note = first.begin(wanted := "request to send 5", b"raw")
+    assert second.left(wanted) is None
+    assert second.left(wanted, another=True) is None
+    first.release(note)
+    second.end(second.left(wanted))
+    assert first.left(wanted) is None
+    assert list(path.parent.iterdir()) == []
+
+
 def test_a_locked_note_is_left_only_when_its_process_has_ended(path):
     pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
     with subprocess.Popen([sys.executable, "-c", HOLDER, path], **pipes) as holder:

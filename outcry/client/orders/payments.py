@@ -26,7 +26,7 @@ from outcry.client.faults import (
 )
 from outcry.client.orders.outcomes import Outcomes, id_of
 from outcry.client.orders.unconfirmed import Note, PaymentKey, Unconfirmed
-from outcry.client.pending import PendingTransaction
+from outcry.client.pending import THROUGH_VAULT, PendingTransaction
 from outcry.client.views import EnvelopeView
 from outcry.exchange.admission import check_actions
 from outcry.exchange.envelope import envelope_id
@@ -160,7 +160,7 @@ class Payments(Outcomes):
 
     def _requested(self, purpose: str) -> str:
         """`_wanted` for a payment through the vault."""
-        return f"request to {self._wanted(purpose)}"
+        return THROUGH_VAULT + self._wanted(purpose)
 
     async def _begin_or_resume(
         self, actions: Sequence[Action], purpose: str, *, another: bool
