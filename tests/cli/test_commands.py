@@ -277,6 +277,14 @@ def test_a_wrong_passphrase_is_refused_with_a_sentence(
     assert done.err.startswith("error E011: ")
 
 
+def test_a_new_wallet_opens_in_the_same_environment(
+    outcry: Outcry, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("OUTCRY_WALLET_PASSPHRASE", "that of wallets")
+    assert "OUTCRY_WALLET_PASSPHRASE" in outcry("wallet", "new", "--light").err
+    assert outcry("wallet", "show").code == 0
+
+
 def test_a_passphrase_that_cannot_be_asked_for_is_wrong_use(
     outcry: Outcry, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
