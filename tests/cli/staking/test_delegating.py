@@ -68,6 +68,7 @@ def test_a_delegation_earns_unbonds_and_is_in_the_ledger(node, run, trader):
 
 
 def test_an_operator_sets_ballot_and_commission_and_unbonds_a_part(run, trader):
+    assert "E226" in run("validator ballot v0", 1)
     register(trader, ["eve"])
     assert "its ballot backs no voter" in run("validator status eve")
     assert "eve does not stand for a seat" in run("validator ballot v0")

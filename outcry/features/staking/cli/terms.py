@@ -99,4 +99,17 @@ def ballot_remarks(own: "ValidatorStakeView") -> list[str]:
 
 
 async def _own(trader: "Trader") -> "ValidatorStakeView":
-    return await trader.validators.stake("0x" + trader.address.hex())
+    """The stake of the wallet's validator. Errors: `NotRegistered`, `NoDelegation`."""
+    from outcry.client import RefusedByNode
+    from outcry.features.staking.client.viewer import NO_SUCH_VALIDATOR
+    from outcry.features.staking.types.errors import NotRegistered
+
+    try:
+        return await trader.validators.stake("0x" + trader.address.hex())
+    except RefusedByNode as fault:
+        if fault.code != NO_SUCH_VALIDATOR:
+            raise
+        raise NotRegistered(
+            "this wallet has no validator, and only a validator's operator sets its ballot and "
+            f"commission; {NotRegistered.advice}"
+        ) from None

@@ -30,7 +30,7 @@ from outcry.features.staking.types.stake_responses import (
 )
 
 Response = TypeVar("Response")
-_NO_SUCH_VALIDATOR: Final = "E470"
+NO_SUCH_VALIDATOR: Final = "E470"
 
 
 class ValidatorsView(ListingView, frozen=True):
@@ -69,7 +69,7 @@ class StakingViewer(Namespace):
         try:
             return await self.get(who)
         except RefusedByNode as fault:
-            if fault.code != _NO_SUCH_VALIDATOR:
+            if fault.code != NO_SUCH_VALIDATOR:
                 raise
         return None
 
