@@ -36,6 +36,15 @@ def replacing(path: Path, *, mode: int = 0o644) -> Iterator[BinaryIO]:
     sync_directory(path.parent)
 
 
+def remove_unfinished(folder: Path, name: str = "*") -> None:
+    """Delete what killed writers have left of the files in `folder` that match `name`.
+
+    Call it only if no other process is replacing them.
+    """
+    for unfinished in folder.glob(f".{name}.*.new"):
+        unfinished.unlink()
+
+
 def sync_directory(path: Path) -> None:
     """Make renames and new files inside `path` durable, except on Windows: it opens no folder."""
     if not hasattr(os, "O_DIRECTORY"):

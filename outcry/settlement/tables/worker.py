@@ -19,7 +19,7 @@ from web3.types import RPCEndpoint, RPCResponse
 from outcry.primitives.evm.balance_table import TABLE_FILE, BalanceTable
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.runtime.calls import serve
-from outcry.primitives.runtime.durable import replace_file
+from outcry.primitives.runtime.durable import remove_unfinished, replace_file
 from outcry.primitives.runtime.priority import lower_priority
 from outcry.settlement import publication
 from outcry.settlement._claimed import NUMBERS_PER_CALL_MAX, read_claimed
@@ -87,8 +87,7 @@ class _Update:
 
     def run(self) -> None:
         self._folder.mkdir(exist_ok=True)
-        for unfinished in self._folder.glob(".*.new"):
-            unfinished.unlink()
+        remove_unfinished(self._folder)
         self._progress.resume()
         if not self._rebuild.number:
             adopt_published(self._rebuild)

@@ -23,7 +23,7 @@ from outcry.primitives import codec
 from outcry.primitives.codec import Bytes32, Record, Unsigned
 from outcry.primitives.hashing import digest
 from outcry.primitives.notes.entries import EMPTY_LOG, continued
-from outcry.primitives.runtime.durable import replace_file
+from outcry.primitives.runtime.durable import remove_unfinished, replace_file
 
 log = structlog.get_logger(__name__)
 
@@ -96,8 +96,7 @@ class LogProgress(Generic[R]):
     def _write(self, record: Callable[[], R]) -> None:
         saved = _Saved(self._entries, self._running, codec.encode(record()))
         self._saved_entries, self._saved_bytes = saved.entries, len(saved.record)
-        for unfinished in self._path.parent.glob(f".{self._path.name}.*.new"):
-            unfinished.unlink()
+        remove_unfinished(self._path.parent, self._path.name)
         replace_file(self._path, self._cipher.encrypt(codec.encode(saved)), mode=0o600)
 
 

@@ -21,7 +21,7 @@ from outcry.features.states.types.pruned_list import PrunedList
 from outcry.features.states.types.slots import StateOrder
 from outcry.features.states.types.tree import TreeLevels
 from outcry.primitives.codec import UNDECODABLE
-from outcry.primitives.runtime.durable import replacing
+from outcry.primitives.runtime.durable import remove_unfinished, replacing
 from outcry.settlement.reading import BlockId, Log
 
 FORMAT: Final = "outcry/states/snapshot/2"
@@ -165,8 +165,7 @@ class StateSnapshot:
     def write(self, path: Path) -> None:
         """Replace the file, and remove what killed writers have left. Errors: `OSError`."""
         path.parent.mkdir(parents=True, exist_ok=True)
-        for unfinished in path.parent.glob(f".{path.name}.*.new"):
-            unfinished.unlink()
+        remove_unfinished(path.parent, path.name)
         with replacing(path) as file:
             file.write(self.encode())
 
