@@ -4,7 +4,7 @@ from collections.abc import Iterable
 
 import msgspec
 
-from outcry.primitives.evm.anchors import data_hash, rollup_content
+from outcry.primitives.evm.anchors import data_hash, encode_rollup, keccak
 from outcry.settlement.faults import ChainContradiction
 from outcry.settlement.reading import Event, Log
 
@@ -34,7 +34,7 @@ class PostedRollup(msgspec.Struct, frozen=True):
     @property
     def content(self) -> bytes:
         """What was signed besides its number, in 32 bytes."""
-        return rollup_content(
+        encoded = encode_rollup(
             self.height,
             self.state_root,
             self.balance_root,
@@ -45,6 +45,7 @@ class PostedRollup(msgspec.Struct, frozen=True):
             self.signers_hash,
             self.terms,
         )
+        return keccak(encoded)
 
 
 def read_posted(log: Log) -> PostedRollup:

@@ -51,7 +51,7 @@ class RollupStatement(Record):
 
     def encode(self) -> bytes:
         """The bytes whose hash is its `content`."""
-        head = (
+        return anchors.encode_rollup(
             self.height,
             self.state_root,
             self.balance_root,
@@ -60,8 +60,8 @@ class RollupStatement(Record):
             self.accumulator,
             self.data_hash,
             self.signers_hash,
+            self.terms,
         )
-        return b"".join(anchors.word(field) for field in head) + self.terms
 
 
 class VaultRollup(Record):

@@ -113,7 +113,7 @@ def signers_hash(signers: Iterable[tuple[bytes, int]]) -> bytes:
     return keccak(signers_table(signers))
 
 
-def rollup_content(
+def encode_rollup(
     height: int,
     state_root: bytes,
     balance_root: bytes,
@@ -124,23 +124,15 @@ def rollup_content(
     signers: bytes,
     terms: bytes = b"",
 ) -> bytes:
-    """What a rollup block says, in 32 bytes.
+    """The fields of a rollup block beside its number. Their keccak hash is its *content*.
 
     `entries` counts those of the inbox that are consumed so far, `data` is the `data_hash`, and
     `signers` the `signers_hash` of the set that signs the next rollup block. `terms` are those of
     `primitives.evm.guard`.
     """
-    return keccak(
-        word(height)
-        + state_root
-        + balance_root
-        + withdrawal_root
-        + word(entries)
-        + accumulator
-        + data
-        + signers
-        + terms
-    )
+    roots = word(state_root) + word(balance_root) + word(withdrawal_root)
+    inbox = word(entries) + word(accumulator)
+    return word(height) + roots + inbox + word(data) + word(signers) + terms
 
 
 def rollup_digest(chain_id: int, vault: bytes, number: int, content: bytes) -> bytes:
