@@ -21,7 +21,7 @@ from outcry.primitives.sections import Form
 # Not final, so that tests can give the compiled scheduler a small budget.
 BLOCK_UNITS_MAX = 20_000  # of envelopes; those that have not begun wait for the next block
 CARRIED_ITEMS_MAX: Final = 5_000  # an owner may have as many as are still free; more: E118
-PLACE_WORK: Final = 20  # and one for so many units of the size of its allowance
+CARRIED_ITEM_WORK: Final = 20  # and one for so many units of the size of its allowance
 
 
 class Carried(Record):
@@ -71,7 +71,7 @@ class CarryOver(Feature):
 
     def has_room(self, account: Account) -> bool:
         """Whether one more envelope of an account's owner may wait."""
-        share = self.context.the(Allowances).table.of(account).size // PLACE_WORK
+        share = self.context.the(Allowances).table.of(account).size // CARRIED_ITEM_WORK
         return self.count(account) < min(share, CARRIED_ITEMS_MAX - len(self.queue))
 
     def add(self, carried: Carried) -> None:
