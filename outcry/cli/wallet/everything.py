@@ -163,8 +163,9 @@ def _waiting(one: "WaitingMoney") -> str:
 
 
 def _title(one: "PlannedStep | WaitingMoney") -> str:
-    where = f" (subaccount {one.subaccount})" if one.subaccount else ""
-    return one.what + where + (f": {_sums(one.amounts)}" if one.amounts else "")
+    from outcry.client.unwinding.plans import title_of
+
+    return title_of(one) + (f": {_sums(one.amounts)}" if one.amounts else "")
 
 
 def _sums(amounts: Mapping[str, str]) -> str:

@@ -78,6 +78,11 @@ class WaitingMoney:
     needs_key: bool
 
 
+def title_of(one: PlannedStep | WaitingMoney) -> str:
+    """The words for a step or for waiting money, with its subaccount."""
+    return f"{one.what} (subaccount {one.subaccount})" if one.subaccount else one.what
+
+
 class Task(NamedTuple):
     """A step with its work. If one that `needs` a token fails, those that `pay` it out wait."""
 

@@ -20,6 +20,7 @@ from outcry.client.unwinding.plans import (
     WaitingMoney,
     WithdrawalPlan,
     WithdrawalReport,
+    title_of,
 )
 from outcry.primitives.faults import Fault
 
@@ -31,10 +32,6 @@ RECEIVE_POLL_S = 2.0
 
 def _silent(*_: object) -> None:
     """Report no progress."""
-
-
-def _title(step: PlannedStep) -> str:
-    return f"{step.what} (subaccount {step.subaccount})" if step.subaccount else step.what
 
 
 class Unwinding:
@@ -62,7 +59,7 @@ class Unwinding:
         total = len(self._done) + len(self._failed) + len(plan.steps)
         for task in plan._tasks:
             number = len(self._done) + len(self._failed) + 1
-            self._on_step(f"step {number} of {total}: {_title(task.step)}")
+            self._on_step(f"step {number} of {total}: {title_of(task.step)}")
             await self._attempt(task)
         return self._failed
 
@@ -78,9 +75,9 @@ class Unwinding:
             if fault.code == VAULT_STOPPED:
                 return self._report_of_end(fault)
             for step in self._done:
-                fault.add_note(f"executed: {_title(step)}")
+                fault.add_note(f"executed: {title_of(step)}")
             for one in self._failed:
-                fault.add_note(f"failed with {one.code}: {_title(one.step)}")
+                fault.add_note(f"failed with {one.code}: {title_of(one.step)}")
             raise
 
     def _report_of_end(self, fault: Fault) -> WithdrawalReport:
