@@ -2,7 +2,7 @@
 
 import json
 import re
-import subprocess
+from pathlib import Path
 
 import pytest
 from msgspec.structs import replace
@@ -14,12 +14,24 @@ from outcry.features.feeds.types import queries
 from outcry.features.feeds.types.actions import AddFeeds
 from outcry.primitives import codec
 from tests.cli.conftest import outcry  # noqa: F401
-from tests.features.feeds.test_feed_file import PAGE
 from tests.features.feeds.world import MATCH
 from tests.features.outcomes import local
 from tests.features.outcomes.commands import command_for
 
 pytestmark = pytest.mark.long
+
+FEEDS_FILE = """
+[[feeds]]
+title = "My first feed"
+kind = "simulated-weather"
+unit = "°C"
+decimals = 1
+closes = {closes_s}
+at = {at_s}
+deadline = "1m"
+extension = "1m"
+cap = 1000
+"""
 
 
 def test_only_the_signed_record_of_the_right_feed_is_proven(outcry_node, monkeypatch):
@@ -53,12 +65,11 @@ def test_only_the_signed_record_of_the_right_feed_is_proven(outcry_node, monkeyp
                 viewer.feeds.proven(1)
 
 
-def test_an_operator_adds_and_voids_the_manuals_feed(outcry_node, outcry):  # noqa: F811
+def test_an_operator_adds_and_voids_a_feed(outcry_node, outcry):  # noqa: F811
     node = outcry_node
     run = command_for(node, outcry, local.operator_wallet(node))
-    script = re.search(r"cat > feeds.toml.*?\nEOF\n", PAGE, re.S)[0]
-    script = script.replace("$(date +%s)", str(node.time_ms // 1_000))
-    subprocess.run(["sh", "-c", script], check=True)
+    closes_s = node.time_ms // 1_000 + 300
+    Path("feeds.toml").write_text(FEEDS_FILE.format(closes_s=closes_s, at_s=closes_s + 10), "utf-8")
     assert run("vote feeds feeds.toml --dry-run --json")["feeds"][0]["contracts_max"] == 1_000
     assert "no feeds" in run("feed list")
     assert "the motion has passed" in run("vote feeds feeds.toml")
@@ -66,6 +77,7 @@ def test_an_operator_adds_and_voids_the_manuals_feed(outcry_node, outcry):  # no
     assert re.search(r"steps of 0.1 °C.*none yet", run("feed show 1"), re.S)
     assert run("vote void-feeds 1 1 --json")["is_resolved"]
     assert "void: resolution" in run("feed show 1")
+    assert "feed 1 is void, so no vote changes it" in run("vote void-feeds 1 --json", code=1)
     local.advance_to(node, node.time_ms + 300_000)
     assert "in the feed 'My first feed'" in run("vote feeds feeds.toml", code=1)
 

@@ -78,7 +78,12 @@ def void_feeds(
 
     async def motion(trader: "Trader") -> "Action":
         action = trader.feeds.void_motion(feeds)
-        lines = [line for one in action.feeds for line in feed_lines(await trader.feeds.get(one))]
+        lines: list[str] = []
+        for number in action.feeds:
+            feed = await trader.feeds.get(number)
+            lines += feed_lines(feed)
+            if feed.state in ("final", "void"):
+                lines.append(f"warning: feed {number} is {feed.state}, so no vote changes it")
         is_approved(lines, as_json=options.as_json, dry_run=False, yes=yes)
         return action
 
