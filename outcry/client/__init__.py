@@ -7,7 +7,8 @@
         await t.confirm(await t.buy("BTC-USD", "0.25", "30000"))
 
 Asynchronous, on trio. Amounts are decimal text in whole tokens; what does not fit a market's
-grid is refused before anything is signed. Everything that can go wrong is in `client.faults`.
+grid is refused before anything is signed. The errors are in `client.faults` and
+`client.local_faults`.
 """
 
 from typing import TYPE_CHECKING
@@ -61,7 +62,6 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.client.faults import ChainRefused as ChainRefused
     from outcry.client.faults import ChainUnreachable as ChainUnreachable
     from outcry.client.faults import ClientFault as ClientFault
-    from outcry.client.faults import DeviceInUse as DeviceInUse
     from outcry.client.faults import FileUnproven as FileUnproven
     from outcry.client.faults import ForgedMessage as ForgedMessage
     from outcry.client.faults import HistoryIncomplete as HistoryIncomplete
@@ -91,10 +91,11 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.client.faults import Unanswered as Unanswered
     from outcry.client.faults import UnknownSymbol as UnknownSymbol
     from outcry.client.faults import Unmined as Unmined
-    from outcry.client.faults import WalletExists as WalletExists
-    from outcry.client.faults import WalletInvalid as WalletInvalid
     from outcry.client.faults import WrongChain as WrongChain
     from outcry.client.ledger.reading import OwnerLedger as OwnerLedger
+    from outcry.client.local_faults import DeviceInUse as DeviceInUse
+    from outcry.client.local_faults import WalletExists as WalletExists
+    from outcry.client.local_faults import WalletInvalid as WalletInvalid
     from outcry.client.markets.rates import RateView as RateView
     from outcry.client.orders.results import OrderResult as OrderResult
     from outcry.client.orders.results import PlacedOrder as PlacedOrder

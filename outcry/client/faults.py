@@ -1,13 +1,13 @@
 """Errors between a trader's program, a node and the EVM chain.
 
-A `ClientFault` may come from any of them; a `LocalFault` concerns only files of this machine.
+A `ClientFault` may come from any of them. `client.local_faults` has the errors of this machine.
 """
 
 from collections.abc import Sequence
 from typing import Any, Self
 
 from outcry.primitives.evm.endpoints import shown
-from outcry.primitives.faults import LocalFault, RemoteFault
+from outcry.primitives.faults import RemoteFault
 from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.primitives.text.wording import listed, quoted, suggestion
 
@@ -450,42 +450,6 @@ class NoChain(ClientFault, code="E464"):
     def __init__(self) -> None:
         super().__init__(
             "this needs an EVM endpoint; name one in --evm or OUTCRY_EVM, or evm= in a program"
-        )
-
-
-class WalletInvalid(LocalFault, code="E462"):
-    """The file does not contain a wallet."""
-
-    advice = "name the wallet's file in --wallet or OUTCRY_WALLET, or make one: outcry wallet new"
-
-
-class WalletExists(LocalFault, code="E465"):
-    """A wallet would be overwritten."""
-
-    def __init__(self, path: object) -> None:
-        super().__init__(
-            f"{path} exists; choose another file with --wallet or OUTCRY_WALLET, or move this one "
-            "away"
-        )
-
-
-class AuthoritiesUnreadable(LocalFault, code="E495"):
-    """The file in `SSL_CERT_FILE` cannot be read, or has no certificates."""
-
-    def __init__(self, path: object, reason: str) -> None:
-        super().__init__(
-            f"no certificate authorities can be read from {path} ({reason}); name a PEM file in "
-            "SSL_CERT_FILE, or unset it to trust the public ones"
-        )
-
-
-class DeviceInUse(LocalFault, code="E468"):
-    """Another program has the file of private rooms open."""
-
-    def __init__(self, path: object, process: str) -> None:
-        super().__init__(
-            f"process {process} has {path} open, and only one program at a time can use it; end "
-            "that program first"
         )
 
 

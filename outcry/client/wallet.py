@@ -15,7 +15,8 @@ from typing import Any, Self
 
 from base58 import b58encode
 
-from outcry.client.faults import InvalidKey, WalletExists, WalletInvalid
+from outcry.client.faults import InvalidKey
+from outcry.client.local_faults import WalletExists, WalletInvalid
 from outcry.client.pending import LockedTransactions, PendingTransactions
 from outcry.client.store import RecordStore, StoreName, wallet_store
 from outcry.exchange.envelope import Scope

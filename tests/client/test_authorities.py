@@ -13,7 +13,7 @@ from cryptography.x509.oid import NameOID
 
 from outcry.client import NodeUnreachable, Viewer
 from outcry.client.evm.rpc import Rpc
-from outcry.client.faults import AuthoritiesUnreadable
+from outcry.client.local_faults import AuthoritiesUnreadable
 from tests.client.nobody import NOBODY
 from tests.client.test_stream import collect, frame
 

@@ -23,7 +23,8 @@ from outcry.chat.faults import ChatFault, KeyNotAuthorized
 from outcry.chat.private import Device, Doubled, Event, Invited, Outgoing, Said
 from outcry.chat.sealed import admit_sealed
 from outcry.client.background import beside
-from outcry.client.faults import ClientFault, DeviceInUse, RefusedByNode
+from outcry.client.faults import ClientFault, RefusedByNode
+from outcry.client.local_faults import DeviceInUse
 from outcry.client.logs import get_logger
 from outcry.client.private_chat._keys import Ask, Keys, Known
 from outcry.client.private_chat._listener import Listener

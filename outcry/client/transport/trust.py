@@ -11,7 +11,7 @@ import re
 import ssl
 from collections.abc import Iterable
 
-from outcry.client.faults import AuthoritiesUnreadable
+from outcry.client.local_faults import AuthoritiesUnreadable
 from outcry.primitives.runtime.tls import trust_for
 
 FILE_VARIABLE, FOLDER_VARIABLE = "SSL_CERT_FILE", "SSL_CERT_DIR"
