@@ -14,7 +14,7 @@ from outcry.exchange.orders.parents import Parent
 from outcry.exchange.orders.waiting import Waiting
 from outcry.exchange.types.actions import AtMarket, Conditional, Offer, ParentAction, Place, Side
 from outcry.exchange.types.genesis import PoolTerms
-from outcry.features.leases.rules import LeaseStatistics
+from outcry.features.leases.types import LeaseStatistics
 from outcry.features.rooms.rules import Room
 from outcry.features.staking.rules.stakes import StakingStatistics
 

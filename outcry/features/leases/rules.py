@@ -45,11 +45,13 @@ from outcry.features.leases.types import (
     Leased,
     LeaseDiffers,
     LeaseEnded,
+    LeaseRecord,
     LeasesFull,
+    LeasesRecord,
+    LeaseStatistics,
     UnknownLease,
 )
 from outcry.features.staking.rules.stakes import Staking
-from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.hashing import digest
 from outcry.primitives.sections import Form
 
@@ -85,47 +87,6 @@ class LeasedFile:
     @property
     def file(self) -> FileToLease:
         return FileToLease(self.cid, self.size, self.pieces)
-
-
-@dataclass(frozen=True, slots=True)
-class LeaseStatistics:
-    """The leases in force.
-
-    files       files that validators keep now
-    bytes       the size of these files
-    free_files  kept files that cost nothing
-    free_bytes  the size of the files that cost nothing
-    """
-
-    files: int
-    bytes: int
-    free_files: int
-    free_bytes: int
-
-
-class LeaseRecord(Record):
-    """The stored form of a `LeasedFile`; its place is that in the list."""
-
-    number: Unsigned
-    account: Bytes20
-    owner: Bytes20
-    cid: bytes
-    size: Unsigned
-    pieces: Bytes32
-    last: Unsigned
-    is_free: bool
-    key: bytes
-
-
-class LeasesRecord(Record):
-    """The stored state of the leases in epoch `epoch`, by place. `keyed`, `next` are numbers of
-    leases. `ending` has those that end with each epoch, in the order in which they do."""
-
-    epoch: Unsigned
-    keyed: Unsigned
-    next: Unsigned
-    leases: list[LeaseRecord]
-    ending: list[tuple[Unsigned, list[Unsigned]]]
 
 
 class Leases(StakedFeature):

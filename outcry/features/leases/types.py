@@ -1,5 +1,6 @@
-"""The actions, events, errors and queries of leases."""
+"""The actions, events, errors, stored records and queries of leases."""
 
+from dataclasses import dataclass
 from typing import Annotated
 
 import msgspec
@@ -92,6 +93,47 @@ class EndLease(Action, tag=43):
     weight = 3
 
     cid: BinaryCid
+
+
+@dataclass(frozen=True, slots=True)
+class LeaseStatistics:
+    """The leases in force.
+
+    files       files that validators keep now
+    bytes       the size of these files
+    free_files  kept files that cost nothing
+    free_bytes  the size of the files that cost nothing
+    """
+
+    files: int
+    bytes: int
+    free_files: int
+    free_bytes: int
+
+
+class LeaseRecord(Record):
+    """The stored form of a `rules.LeasedFile`; its place is that in the list."""
+
+    number: Unsigned
+    account: Bytes20
+    owner: Bytes20
+    cid: bytes
+    size: Unsigned
+    pieces: Bytes32
+    last: Unsigned
+    is_free: bool
+    key: bytes
+
+
+class LeasesRecord(Record):
+    """The stored state of the leases in epoch `epoch`, by place. `keyed`, `next` are numbers of
+    leases. `ending` has those that end with each epoch, in the order in which they do."""
+
+    epoch: Unsigned
+    keyed: Unsigned
+    next: Unsigned
+    leases: list[LeaseRecord]
+    ending: list[tuple[Unsigned, list[Unsigned]]]
 
 
 class LeaseView(msgspec.Struct, frozen=True):
