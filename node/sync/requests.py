@@ -345,7 +345,7 @@ class Sync:
         request = codec.encode(BatchesWanted(height, BATCHES_AHEAD_ITEMS_MAX))
         targets = self._targets([])
         if self._replica.height >= height + FAR_BEHIND_HEIGHTS:
-            random.shuffle(targets)  # or a validator with wrong proofs would always come first
+            random.shuffle(targets)  # or validators with wrong proofs would precede all other nodes
         else:
             del targets[PROOFS_PEERS_MAX:]
         for target in self._with_sources(targets, height):
