@@ -1,4 +1,4 @@
-"""What `outcry devnet up --proven` does before its nodes start, and afterwards."""
+"""The steps of `outcry devnet up --proven` before and after its nodes start."""
 
 import time
 

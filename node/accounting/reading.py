@@ -1,4 +1,4 @@
-"""What the sources of a ledger need to read one owner's rows, and to write amounts."""
+"""Helpers with which the sources of a ledger read one owner's rows and write amounts."""
 
 from collections.abc import Callable, Iterator, Sequence
 from decimal import Context, Decimal

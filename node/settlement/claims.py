@@ -1,4 +1,4 @@
-"""What can be claimed on chain: withdrawals to an account, and those that its owner gave to others.
+"""Claims on the chain: withdrawals to an account, and those that its owner gave to others.
 
     claims = await claims_of(index, anchor.schedule, exchange, address, Page(limit=50))
 

@@ -66,7 +66,7 @@ class RollupDetail(msgspec.Struct, frozen=True):
 
 
 class RootPartsView(msgspec.Struct, frozen=True):
-    """What a rollup block's `root` is the digest of, under "outcry/state/1" and the network.
+    """The parts whose digest is a rollup block's `root`, under "outcry/state/1" and the network.
 
     The vault has that root. So these parts prove to which network a vault belongs, and what the
     counters were, without any validator's signature.

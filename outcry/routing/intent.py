@@ -1,4 +1,4 @@
-"""What a trader wants: an `Intent` in decimals and symbols, and its `SwapTerms` in units."""
+"""A requested swap: an `Intent` in decimals and symbols, and its `SwapTerms` in units."""
 
 from dataclasses import KW_ONLY, dataclass
 from fractions import Fraction

@@ -38,7 +38,7 @@ log = structlog.get_logger(__name__)
 CHAIN_ID_DEFAULT = 31_337
 STOP_POLL_S = 0.2
 LOCAL_POLL_S = 0.02  # `local_chain` stops within this time
-# What py-evm needs for 1,024 nested calls. The stacks are made to hold it: a contract that calls
+# The frames that py-evm needs for 1,024 nested calls. The stacks hold them: a contract that calls
 # itself must not end the process.
 FRAMES_MAX = 10_240
 STACK_BYTES = 128 * 1_048_576  # of address space, a thread; memory is used as it is needed

@@ -1,4 +1,4 @@
-"""What a call wants done, and every envelope that was signed for it.
+"""The actions that a call requests, and every envelope that was signed for them.
 
 Bytes that have left the program may be executed, whatever a node answers. So all envelopes of an
 intent have one nonce, and the exchange executes at most one of them. Only an intent that does

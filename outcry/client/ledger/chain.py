@@ -1,4 +1,4 @@
-"""What the vault's logs add to a ledger: transactions, exits, refunds, and early transfers."""
+"""A ledger's entries from the vault's logs: transactions, exits, refunds, and early transfers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What bots say on a WebSocket: subscriptions to streams, or requests of the WebSocket API."""
+"""Bots' WebSocket sessions: subscriptions to streams, or requests of the WebSocket API."""
 
 import re
 from abc import ABC, abstractmethod

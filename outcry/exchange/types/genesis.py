@@ -323,7 +323,7 @@ class ExchangeGenesis(Record):
 
     @property
     def prices(self) -> ServicePrices:
-        """What services cost."""
+        """The prices of services."""
         return self.service_prices or ServicePrices()
 
     def share(self, name: str) -> tuple[bytes, int]:

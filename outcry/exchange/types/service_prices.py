@@ -17,7 +17,7 @@ Cost = Annotated[int, msgspec.Meta(ge=1, le=COST_MAX)]
 
 
 class ServicePrices(Record):
-    """What services cost, in millionths of a dollar.
+    """The prices of services, in millionths of a dollar.
 
     premium_listing  a year
     featured_min     the lowest bid for a week in a featured place

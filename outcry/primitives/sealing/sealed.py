@@ -1,4 +1,4 @@
-"""What a sender seals, and what each validator checks before it reports the envelope.
+"""The format of a sealed envelope, and each validator's checks before it reports one.
 
 Everything is derived under `context`, 32 bytes that the caller computes from network, epoch,
 account, trading key, nonce and last valid height: copied under another sender, no box opens.

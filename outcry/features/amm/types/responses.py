@@ -82,7 +82,7 @@ class LiquidityPoolDetail(LiquidityPoolView, frozen=True):
 
 
 class LiquidityStatistics(msgspec.Struct, frozen=True):
-    """What a pool or a fund holds and earns, at reference prices; null if a token has none.
+    """A pool's or a fund's holdings and earnings at reference prices; null if a token has none.
 
     value_locked     the tokens of its positions, in units of the reference token
     volume           its own trades in this hour and the 23 before, likewise
@@ -132,7 +132,7 @@ class MarketDepths(msgspec.Struct, frozen=True):
 
 
 class EarningView(msgspec.Struct, frozen=True):
-    """What a position has earned in a token: units that are `due`, and those `collected` before."""
+    """A position's earnings in a token: units that are `due`, and those `collected` before."""
 
     token: Number
     due: Number

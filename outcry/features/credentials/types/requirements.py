@@ -1,4 +1,4 @@
-"""What a listing, a room or a market can require of an owner's claims."""
+"""The requirements that a listing, a room or a market can set for an owner's claims."""
 
 from typing import Annotated, Final, Self
 

@@ -1,4 +1,4 @@
-"""What nodes relay between traders and solvers before there is a lock."""
+"""The messages that nodes relay between traders and solvers before there is a lock."""
 
 from typing import Annotated, Final, Literal
 

@@ -1,4 +1,4 @@
-"""What a trader and a solver agree on, and what each of them signs."""
+"""The terms on which a trader and a solver agree, and the messages that each of them signs."""
 
 from decimal import Decimal
 from typing import Annotated, Final, Literal

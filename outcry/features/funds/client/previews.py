@@ -1,4 +1,4 @@
-"""What a provider asks of a fund, and is shown before anything is sent."""
+"""A provider's requests to a fund, and their previews before anything is sent."""
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-"""What the pool's public log shows about the providers of funds, by owner.
+"""The record of each provider of funds in the pool's public log, by owner.
 
 It is the same for all wallets. web/protocol/src/funds/trail.ts must give the same results.
 """

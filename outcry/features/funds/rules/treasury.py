@@ -31,7 +31,7 @@ from outcry.primitives.sections import Form
 
 
 class Allocation(Record):
-    """What is left of the treasury's money for a queue, until block time `until_ms`."""
+    """The treasury's remaining money for a queue, until block time `until_ms`."""
 
     stake_units: Unsigned
     dollar_units: Unsigned

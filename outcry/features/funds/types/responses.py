@@ -127,7 +127,7 @@ class AccountTickets(msgspec.Struct, frozen=True):
 
 
 class AllocationView(msgspec.Struct, frozen=True):
-    """What is left of the treasury's money for a queue, until block time `until_ms`."""
+    """The treasury's remaining money for a queue, until block time `until_ms`."""
 
     fund: Number
     shares: Number

@@ -1,4 +1,4 @@
-"""What all actions of the marketplace need: the shop key, uploads, and checked sending."""
+"""The shop key, uploads and checked sending, which all actions of the marketplace share."""
 
 from collections.abc import Awaitable, Callable, Iterable
 from contextlib import suppress

@@ -81,7 +81,7 @@ class ListingDocument(ShopDocument, frozen=True):
 
 
 class ProfileDocument(ShopDocument, frozen=True):
-    """What an owner says of itself, beside its name."""
+    """An owner's public profile, apart from its name."""
 
     about: Remark = ""
     location: Label = ""

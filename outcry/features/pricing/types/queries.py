@@ -8,7 +8,7 @@ from outcry.answers.texts import Hex20, Number
 
 
 class ServiceCosts(msgspec.Struct, frozen=True):
-    """What services cost, in millionths of a dollar.
+    """The prices of services, in millionths of a dollar.
 
     A premium listing is for a year, a featured place for a week, and a plan for 30 days. `storage`
     is for a GB and 30 days, `downloads` for a TB, and `showing` for one check of a credential.
@@ -78,7 +78,7 @@ class IncomeSources(msgspec.Struct, frozen=True):
 
 
 class ValidatorIncome(msgspec.Struct, frozen=True):
-    """What validators have earned, for each token; empty if the network sells no services."""
+    """Validators' earnings in each token; empty if the network sells no services."""
 
     sources: list[IncomeSources]
 
@@ -95,7 +95,7 @@ class PaidDownloadQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True)
     request: GivenHex
 
 
-PRICES = Query("/v1/fees/services", "What services cost", PriceList)
+PRICES = Query("/v1/fees/services", "The prices of services", PriceList)
 SUBSCRIPTIONS = Query(
     "/v1/accounts/{address}/subscriptions",
     "The plans that an account's owner has paid for",

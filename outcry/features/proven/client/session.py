@@ -1,4 +1,4 @@
-"""What a connected trader checks before it signs, so that the guarantee rests on no node.
+"""A connected trader's checks before it signs, so that the guarantee rests on no node.
 
 The state's location comes from a signed root, and its tokens from the chain; the wallet keeps both.
 It follows to a successor only if the chain shows that the kept state is closed.

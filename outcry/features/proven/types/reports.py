@@ -1,4 +1,4 @@
-"""What validators report of their proven state.
+"""Validators' reports on their proven state.
 
 A fact counts once validators with more than two thirds of the power report the same. All but
 the `HEAD_REPORTS` are from confirmed blocks of the chain.

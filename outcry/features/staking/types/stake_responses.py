@@ -109,7 +109,7 @@ class ValidatorStakes(msgspec.Struct, frozen=True):
 
 
 class DelegationView(msgspec.Struct, frozen=True):
-    """What an account has with the validator of `operator`, after all slashes.
+    """An account's delegation to the validator of `operator`, after all slashes.
 
     validator  null if that registration has ended
     units      delegated, and not unbonding; the `waiting` ones earn only from the next epoch on

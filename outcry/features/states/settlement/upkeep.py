@@ -1,4 +1,4 @@
-"""What anybody can send for committed blocks. Each call blocks, and can be repeated."""
+"""Transactions that anybody can send for committed blocks. Each call blocks, and is repeatable."""
 
 from collections.abc import Sequence
 from typing import Final

@@ -1,4 +1,4 @@
-"""What a request has to pass before a solver accepts it. The cheapest checks come first.
+"""A solver's checks of a request before it accepts it. The cheapest come first.
 
 A request is free, but an abandoned swap costs fees and gas, and binds bond. So each swap counts
 against a daily budget unless it completes. Returning traders, who have completed more swaps than

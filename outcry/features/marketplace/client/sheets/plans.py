@@ -24,7 +24,7 @@ ImportStep = Literal["new", "update", "keep", "sold"]
 
 @dataclass(frozen=True, kw_only=True)
 class ImportOptions:
-    """What a file does not say.
+    """The settings of an import that its file does not give.
 
     token         that of rows which name none
     shipping      the price for goods in that token which have no way to ship
