@@ -14,7 +14,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from outcry.consensus import EPOCH_KIND, SEQUENCED_HEIGHTS_MAX, Replica, decode_epoch_start
 from outcry.consensus.replica.state import RECENT_BLOCKS_MAX
 from outcry.exchange import envelope_id
-from outcry.node.execution.marks import stored_position
+from outcry.node.execution.marks import has_block, stored_position
 from outcry.node.execution.recording import stored_wires
 from outcry.node.faults import StorageMismatch
 from outcry.storage import IndexView
@@ -57,8 +57,7 @@ def _begin(replica: Replica, index: IndexView, wires: Iterable[bytes]) -> int:
     height = 0 if position is None else position.tip.height
     starts = [(decode_epoch_start(wire), wire) for wire in wires]
     for start, wire in sorted(starts, key=lambda item: item[0].epoch, reverse=True):
-        row = index.block(start.height)
-        if row is not None and row.block == start.block and start.height >= height:
+        if has_block(index, start.height, start.block) and start.height >= height:
             return replica.begin_at(wire, sequenced_up_to(index, start.height))
     if position is not None:
         replica.begin_within(position, sequenced_up_to(index, height), _recent(index, height))

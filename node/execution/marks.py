@@ -37,8 +37,13 @@ def stored_position(index: IndexView) -> ReplicaPosition | None:
     if wire is None:
         return None
     position = msgspec.msgpack.decode(wire, type=ReplicaPosition)
-    row = index.block(position.tip.height)
-    return position if row is not None and row.block == position.tip.block else None
+    return position if has_block(index, position.tip.height, position.tip.block) else None
+
+
+def has_block(index: IndexView, height: int, block: bytes) -> bool:
+    """Whether the index has recorded this block at this height, and has not pruned it."""
+    row = index.block(height)
+    return row is not None and row.block == block
 
 
 def reasons_mark(election: Election) -> tuple[str, bytes]:

@@ -7,7 +7,7 @@ from functools import partial
 import structlog
 
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.node.execution.marks import position_mark, stored_position
+from outcry.node.execution.marks import has_block, position_mark, stored_position
 from outcry.node.execution.state import State
 from outcry.node.faults import EarlierRules, SnapshotInvalid, SnapshotOutdated, StorageMismatch
 from outcry.node.sync.snapshots.contents import load, read_head, read_history
@@ -84,8 +84,7 @@ def repair_position(folder: SnapshotFolder, index: Index, network: bytes) -> Non
     for snapshot in folder:
         with suppress(SnapshotInvalid):
             head = read_head(snapshot, network)
-            row = index.block(head.height)
-            if row is not None and row.block == head.block:
+            if has_block(index, head.height, head.block):
                 is_within = head.start is None or head.start.height < head.height
                 if is_within and (position := read_history(snapshot)[0].position):
                     index.record_marks([position_mark(position)])
@@ -97,8 +96,7 @@ def oldest_intact_height(folder: SnapshotFolder, index: Index, network: bytes) -
     for snapshot in reversed(list(folder)):
         with suppress(SnapshotInvalid):
             head = read_head(snapshot, network)
-            row = index.block(head.height)
-            if row is not None and row.block == head.block and not snapshot.missing():
+            if has_block(index, head.height, head.block) and not snapshot.missing():
                 return head.height
     return 0
 
