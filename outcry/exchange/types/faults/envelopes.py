@@ -151,7 +151,7 @@ class WithdrawalRepeated(EnvelopeFault, code="E114"):
 class WithdrawalExpired(EnvelopeFault, code="E115"):
     """The signed withdrawal has expired."""
 
-    advice = "check your clock, and repeat the withdrawal"
+    advice = "repeat the withdrawal, and check your clock only if it expires again"
 
 
 class InvalidWithdrawal(EnvelopeFault, code="E116"):
