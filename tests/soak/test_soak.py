@@ -1,6 +1,5 @@
-"""The short soak test passes, and its checks can fail."""
+"""The checks of the soak test can fail. `make soak` runs the test itself."""
 
-import json
 from types import SimpleNamespace
 
 import pytest
@@ -10,22 +9,9 @@ from msgspec.structs import replace
 from outcry.answers.markets import TradeView
 from outcry.client import ClientFault
 from tests.soak import checks
-from tests.soak.__main__ import PASSED, can_mount, main
+from tests.soak.__main__ import main
 from tests.soak.report import Sample
 from tests.soak.users import Customer
-
-
-@pytest.mark.cluster
-@pytest.mark.long
-def test_a_validator_on_a_small_disk_loses_nothing_when_it_is_killed(tmp_path, capsys):
-    if not can_mount():
-        pytest.skip("needs mount namespaces")
-    code = main(["--short", "--json", "--out", str(tmp_path)])
-    report = json.loads(capsys.readouterr().out)
-    assert [finding for finding in report["findings"] if not finding["holds"]] == []
-    assert code == PASSED
-    assert len(report["kills"]) >= 5
-    assert (tmp_path / "soak.png").exists()
 
 
 def test_a_curve_that_rises_or_is_missing_is_not_flat():

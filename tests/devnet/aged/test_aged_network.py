@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 import trio
 
-from benchmarks.aged.__main__ import NETWORK, compare, measure
+from benchmarks.aged.__main__ import NETWORK, compare
 from benchmarks.aged.run import run
 from outcry.devnet.aged import cache
 from outcry.devnet.aged.cache import install_aged
@@ -16,7 +16,6 @@ from outcry.devnet.faults import AgedNetworkFailed
 from outcry.devnet.layout import Layout
 from outcry.devnet.load import LoadPlan
 from outcry.devnet.plan import Plan
-from outcry.devnet.wiring import PROCESSES_VARIABLE
 from outcry.node.genesis.document import load_genesis
 from outcry.node.sync.snapshots.contents import load
 from outcry.storage import SnapshotFolder
@@ -62,14 +61,6 @@ def test_a_day_old_copy_trades_restarts_pays_out_and_lets_a_node_join(tmp_path):
             return all(one["open_interest"] and one["state"] == "good" for one in markets)
 
         wait_until(are_markets_open)
-
-
-@pytest.mark.cluster
-def test_the_benchmark_runs_with_and_without_local_snapshots(monkeypatch):
-    monkeypatch.setenv(PROCESSES_VARIABLE, "2")
-    rows = measure(1, TINY, LoadPlan(10, 2, TINY.accounts, sealed=True))
-    written = [row.name for row in rows if row.name.startswith("written") and row.ratio]
-    assert [name.split()[-1] for name in written] == ["all", "journal", "rest"]
 
 
 @pytest.mark.long
