@@ -1,4 +1,3 @@
-"""The fixtures `connect` and `outcry_clusters`."""
+"""The fixture `connect`."""
 
-from tests.devnet.conftest import outcry_clusters  # noqa: F401
 from tests.features.amm.traders import _connect  # noqa: F401

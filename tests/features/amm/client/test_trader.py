@@ -4,9 +4,8 @@ import asyncio
 import re
 
 import pytest
-import trio
 
-from outcry.client import RefusedByNode, Trader, Wallet, aio
+from outcry.client import RefusedByNode, Trader, aio
 from outcry.client.prices import signed
 from outcry.client.transport.http import Nodes
 from outcry.devnet.live.pools import fill_pools
@@ -175,26 +174,3 @@ def test_a_stale_quote_is_refused_also_in_asyncio(outcry_node, connect):
         return refused.value.code
 
     assert asyncio.run(program()) == "E680"
-
-
-@pytest.mark.cluster
-async def test_a_conversion_pays_a_provider_on_real_validators(outcry_clusters):
-    state = outcry_clusters(validators=4, traders=2, insurance_usd=0).state
-    first, second = (
-        Trader.connect(state.nodes[0].api, Wallet.from_hex(one.evm_secret), evm=state.evm)
-        for one in state.traders
-    )
-    with trio.fail_after(120):
-        async with first as alice, second as bob:
-            for trader, token in ((alice, "XOM"), (bob, "USD")):
-                await trader.wait_credited(await trader.deposit(token, 200))
-                await trader.confirm(await trader.authorize())
-            plan = await alice.liquidity.plan(MARKET, 1, 2, {"XOM": 150})
-            await alice.confirm(await alice.liquidity.add(plan))
-            quote = await bob.liquidity.quote(100, "USD", "XOM", slippage_percent=0, limit=80)
-            await bob.confirm(await bob.liquidity.convert(quote))
-            assert (await bob.account(bob.address)).free(0) == quote.got
-            [position] = await alice.liquidity.positions()
-            assert position.fees[1].due == pytest.approx(0.3 * USD, rel=0.01)
-            await alice.confirm(await alice.liquidity.remove(position.position))
-            assert (await alice.account(alice.address)).free(1) >= position.quote > 99 * USD

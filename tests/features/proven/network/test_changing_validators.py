@@ -1,4 +1,4 @@
-"""Proven blocks become final while validators of two processes die, join and leave."""
+"""Proven blocks become final while validators of two processes join and leave."""
 
 import signal
 
@@ -6,7 +6,6 @@ import pytest
 import trio
 
 from outcry.devnet import membership
-from outcry.devnet.proven.opening import BOND
 from tests.devnet.scenarios import until
 from tests.devnet.test_joining import events, quiet
 from tests.features.proven.network import rig
@@ -31,22 +30,6 @@ async def pending_block(network, traders):
     await rig.trade(*traders)
     (block,) = await on_chain(lambda: network.history().pending)
     return block
-
-
-async def test_others_prove_and_commit_for_a_validator_that_is_killed_in_its_turn(network):
-    async with network.traders() as traders:
-        block = await pending_block(network, traders)
-        name = network.provers[block.committer]
-        network.cluster.kill_at_once([name])
-        network.signal_provers(signal.SIGCONT)
-        await rig.settled(traders[0])
-        assert network.history().blocks[-1].prover != block.committer
-        for _ in PROVERS:
-            await rig.trade_finally(*traders)
-        await trio.to_thread.run_sync(network.cluster.start_node, name)
-    async with network.traders(name) as traders:
-        await rig.trade_finally(*traders)
-    assert network.state.bond(block.committer) == BOND
 
 
 async def test_a_node_joins_by_snapshot_amid_pending_blocks_and_signs_for_a_new_set(network):

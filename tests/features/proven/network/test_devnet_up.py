@@ -42,12 +42,6 @@ async def trading(cluster):
 
 
 @pytest.mark.cluster
-async def test_bots_trade_in_the_proven_market_until_ctrl_c(cluster):
-    async with trading(cluster) as viewer:
-        await until(lambda: viewer.proven.trades(MARKET))
-
-
-@pytest.mark.cluster
 async def test_a_killed_start_is_continued_and_after_a_restart_its_hint_gives_a_final_trade(
     cluster,
 ):

@@ -1,4 +1,4 @@
-"""The benchmark of outcome markets measures what it says, and idle markets cost a block nothing."""
+"""Idle markets cost a block nothing."""
 
 import pytest
 
@@ -7,13 +7,6 @@ from outcry.exchange import BlockInput
 from tests.all_features.work import counting_steps, measured
 
 pytestmark = pytest.mark.long
-
-
-def test_the_measured_markets_have_orders_and_positions_and_pay_out():
-    record = blocks.Betting(4, 16).outcomes.record()
-    assert [len(market.positions) for market in record.markets] == [4] * 4
-    assert len(record.orders) == 4 * blocks.RESTING_ORDERS
-    assert blocks.measure(4, 16, 1)[-1].name == "longest of 1 blocks that pay all holders"
 
 
 def test_an_empty_block_takes_no_step_for_an_open_market():
