@@ -277,12 +277,12 @@ def test_a_wrong_passphrase_is_refused_with_a_sentence(
     assert done.err.startswith("error E011: ")
 
 
-def test_a_new_wallet_opens_in_the_same_environment(
+def test_a_new_wallet_never_gets_the_public_passphrase_of_a_devnet(
     outcry: Outcry, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setenv("OUTCRY_WALLET_PASSPHRASE", "that of wallets")
-    assert "OUTCRY_WALLET_PASSPHRASE" in outcry("wallet", "new", "--light").err
-    assert outcry("wallet", "show").code == 0
+    monkeypatch.setenv("OUTCRY_WALLET_PASSPHRASE", "for-play-only")
+    assert outcry("wallet", "new", "--light").code == 0
+    assert outcry("wallet", "show").err.startswith("error E011: ")
 
 
 def test_a_passphrase_that_cannot_be_asked_for_is_wrong_use(

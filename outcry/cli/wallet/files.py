@@ -12,10 +12,10 @@ import typer
 from outcry.cli.opened_wallet import open_wallet
 from outcry.cli.options import (
     WALLET_DEFAULT,
-    WALLET_PASSPHRASE_VARIABLE,
     JsonOption,
     LightOption,
     WalletOption,
+    passphrase,
     wallet_passphrase,
 )
 from outcry.cli.output import print_json, progress, say
@@ -153,9 +153,7 @@ def _store(made: "Wallet", path: Path, *, replace: bool, light: bool, as_json: b
 
     if path.exists() and not replace:
         raise WalletExists(path)
-    given = wallet_passphrase(confirm=True)
-    if WALLET_PASSPHRASE_VARIABLE in os.environ:  # a devnet sets it to a public one
-        say(f"the wallet gets the passphrase in {WALLET_PASSPHRASE_VARIABLE}")
+    given = passphrase(confirm=True)  # never the wallet's variable, which a devnet makes public
     with progress("encrypting the keys"):
         made.save(path, given, replace=replace, light=light)
     _describe(made, path, as_json=as_json)
