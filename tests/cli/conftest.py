@@ -6,11 +6,13 @@ import subprocess
 import sys
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import cache
 from pathlib import Path
 from typing import Any
 
 import pytest
 
+from outcry.cli import registry
 from outcry.cli.main import main
 from outcry.client import Wallet
 from tests.client.single_node import (
@@ -20,6 +22,7 @@ from tests.client.single_node import (
 
 STEP_TIMEOUT_S = 60
 Outcry = Callable[..., Any]
+load_once = cache(registry._load)  # building a parser takes longer than most commands
 
 
 @dataclass(frozen=True)
@@ -41,6 +44,7 @@ def outcry(
     monkeypatch.setenv("OUTCRY_PASSPHRASE", "secret")
     monkeypatch.setenv("COLUMNS", "100")
     monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(registry, "_load", load_once)
 
     def run(*words: str) -> Done:
         monkeypatch.setattr(sys, "argv", ["outcry", *words])
