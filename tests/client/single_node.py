@@ -135,11 +135,22 @@ def local_network(
 
     `options` are those of `_found`.
     """
-    with local_chain(folder / "evm") as evm:
-        config, bank = _found(folder, evm, epoch_ms, **options)
-        with LocalNode(config, "secret", realtime=realtime) as node:
-            node.advance(0)  # the first block opens the perpetual markets
-            yield SingleNode(node.url, config, bank, node)
+    with (
+        local_chain(folder / "evm") as evm,
+        local_validator(folder, evm, epoch_ms, realtime=realtime, **options) as network,
+    ):
+        yield network
+
+
+@contextmanager
+def local_validator(
+    folder: Path, evm: str, epoch_ms: int = HOUR_MS, *, realtime: bool = True, **options: object
+) -> Iterator[SingleNode]:
+    """A `local_network` on the chain at `evm`."""
+    config, bank = _found(folder, evm, epoch_ms, **options)
+    with LocalNode(config, "secret", realtime=realtime) as node:
+        node.advance(0)  # the first block opens the perpetual markets
+        yield SingleNode(node.url, config, bank, node)
 
 
 @pytest.fixture(scope="module", name="network")
