@@ -15,6 +15,7 @@ import typer
 from outcry.cli.devnet import commands, live
 from outcry.client import NotExecuted
 from outcry.client.synchronous import Viewer
+from outcry.devnet.cluster import Cluster
 from outcry.devnet.layout import ClusterState, Layout
 from outcry.devnet.outcomes import TROUBLE_S_MAX
 from tests.waiting import wait_until
@@ -141,14 +142,22 @@ def test_a_second_demo_does_not_delete_files_that_were_there_before_the_first(tm
     assert (tmp_path / "notes.txt").exists()
 
 
+@pytest.fixture
+def where(tmp_path):
+    """A folder for a demo, whose network ends with the test."""
+    folder = tmp_path / "a place with spaces"
+    folder.mkdir()
+    yield folder
+    if processes_below(folder):
+        Cluster(folder / commands.DEMO_DIRECTORY).down()
+
+
 @pytest.mark.cluster
-def test_the_demo_ends_with_a_report_that_the_checker_confirms(tmp_path):
-    where = tmp_path / "a place with spaces"
-    where.mkdir()
-    shown = devnet("demo", "--json", "report.json", cwd=where)
+def test_the_demo_ends_with_a_report_that_the_checker_confirms(where):
+    shown = devnet("demo", "--validators", "2", "--keep", "--json", "report.json", cwd=where)
     assert shown.returncode == 0, shown.stdout + shown.stderr
     report = json.loads((where / "report.json").read_text())
-    assert len(report["validators"]) == 5
+    assert len(report["validators"]) == 2
     assert {item["checkpoint_root"] for item in report["validators"]} != {""}
     assert len(report["fills"]) >= 20
     assert report["latency_ms"]["count"] == 40
@@ -159,11 +168,6 @@ def test_the_demo_ends_with_a_report_that_the_checker_confirms(tmp_path):
     for item in report["balances"]:
         changes.setdefault(item["token"], []).append(item["after"] - item["before"])
     assert all(min(pair) < 0 < max(pair) and sum(pair) <= 0 for pair in changes.values())
-    assert processes_below(where) == []
-
-    checked = devnet("check", "report.json", "--json", "findings.json", cwd=where)
-    assert checked.returncode == 0, checked.stdout + checked.stderr
-    assert all(item["holds"] for item in json.loads((where / "findings.json").read_text()))
 
     report["balances"][0]["after"] += 1
     report["fills"][3]["price"] += 1
@@ -171,6 +175,12 @@ def test_the_demo_ends_with_a_report_that_the_checker_confirms(tmp_path):
     forged = devnet("check", "forged.json", cwd=where)
     assert forged.returncode == 1
     assert "error E906" in forged.stderr
+    assert devnet("down", "--dir", str(commands.DEMO_DIRECTORY), cwd=where).returncode == 0
+    assert processes_below(where) == []
+
+    checked = devnet("check", "report.json", "--json", "findings.json", cwd=where)
+    assert checked.returncode == 0, checked.stdout + checked.stderr
+    assert all(item["holds"] for item in json.loads((where / "findings.json").read_text()))
     assert processes_below(where) == []
 
 
@@ -187,39 +197,51 @@ def begin(*arguments, cwd, until):
     raise AssertionError(f"it ended before it said {until!r}:\n{said}")
 
 
-def terminated(running):
-    """Exit code and last words after SIGTERM."""
-    running.send_signal(signal.SIGTERM)
+def stopped(running, by):
+    """Exit code and last words after a signal."""
+    running.send_signal(by)
     rest = running.stdout.read()
     return running.wait(STOP_S_MAX), rest
 
 
-@pytest.mark.cluster
-def test_ctrl_c_and_sigterm_stop_everything_and_up_continues_the_history(tmp_path):
-    def start():
-        """The command, and the id of the first block."""
-        words = "up", "--validators", "2", "--json", "net.json"
-        up, _ = begin(*words, cwd=tmp_path, until="Ctrl-C stops it")
-        nodes = json.loads((tmp_path / "net.json").read_text())["nodes"]
-        assert [node["name"] for node in nodes] == ["v0", "v1"]
-        url = f"{nodes[0]['api']}/v1/blocks/1"
-        return up, wait_until(lambda: httpx.get(url, trust_env=False).json().get("cid"))
+def first_block(cwd):
+    (node,) = json.loads((cwd / "net.json").read_text())["nodes"]
+    assert node["name"] == "v0"
+    url = f"{node['api']}/v1/blocks/1"
+    return wait_until(lambda: httpx.get(url, trust_env=False).json().get("cid"))
 
-    up, first = start()
+
+def run_as(*who, line, cwd):
+    """Run a command of Outcry in the environment that `devnet env` prints."""
+    script = devnet("env", *who, cwd=cwd).stdout + f"{shlex.join(OUTCRY[:-1])} {line}"
+    subprocess.run(["sh", "-c", script], check=True)
+
+
+@pytest.mark.cluster
+def test_sigterm_stops_a_network_up_continues_it_with_bots_and_down_ends_both(tmp_path):
+    words = "up", "--validators", "1", "--traders", "2", "--json", "net.json"
+    up, _ = begin(*words, cwd=tmp_path, until="Ctrl-C stops it")
+    first = first_block(tmp_path)
+    run_as(line="swap 100 USD ETH --yes", cwd=tmp_path)
     assert " v0 " in devnet("status", cwd=tmp_path).stdout
-    up.send_signal(signal.SIGINT)
-    assert up.wait(STOP_S_MAX) == 0
+    load, _ = begin("load", "--seconds", "600", "--accounts", "2", cwd=tmp_path, until="sending")
+    for running, wanted in ((load, 130), (up, 0)):
+        code, rest = stopped(running, signal.SIGTERM)
+        assert (code, "Traceback" in rest) == (wanted, False), rest
     assert processes_below(tmp_path) == []
 
-    up, again = start()
-    assert again == first
-    swap = shlex.join(OUTCRY[:-1]) + " swap 100 USD ETH --yes"
-    subprocess.run(["sh", "-c", devnet("env", cwd=tmp_path).stdout + swap], check=True)
-    assert " v0 " in devnet("status", cwd=tmp_path).stdout
-    load, _ = begin("load", "--seconds", "600", cwd=tmp_path, until="sending")
-    for running, wanted in ((load, 130), (up, 0)):
-        code, rest = terminated(running)
-        assert (code, "Traceback" in rest) == (wanted, False), rest
+    up, _ = begin(*words, "--live", cwd=tmp_path, until="are trading")
+    assert first_block(tmp_path) == first
+    page = up.stdout.readline()
+    assert page.startswith("Trading page: http://127.0.0.1:")
+    with Viewer.connect(page.split()[-1].rstrip("/")) as viewer:
+        assert [pool.positions for pool in viewer.liquidity.pools()] == [3, 3, 3]
+        wait_until(viewer.funds.all)
+        wait_until(lambda: len({it.feed.kind for it in viewer.outcomes.list() if it.ask}) == 2)
+    run_as("v0", line="vote perpetual SOL --price-step 0.001 --size-step 0.1", cwd=tmp_path)
+    assert devnet("down", cwd=tmp_path).returncode == 0
+    rest, _ = up.communicate(timeout=TROUBLE_S_MAX / 2)  # the bots would try for all of that time
+    assert (up.returncode, "another command has stopped them" in rest) == (0, True), rest
     assert processes_below(tmp_path) == []
 
 
@@ -234,26 +256,9 @@ def test_bots_that_give_up_do_not_end_the_network(monkeypatch, capsys):
 
 
 @pytest.mark.cluster
-def test_down_ends_a_network_with_bots_as_it_ends_one_without(tmp_path):
-    up, _ = begin("up", "--validators", "1", "--live", cwd=tmp_path, until="are trading")
-    page = up.stdout.readline()
-    assert page.startswith("Trading page: http://127.0.0.1:")
-    with Viewer.connect(page.split()[-1].rstrip("/")) as viewer:
-        assert [pool.positions for pool in viewer.liquidity.pools()] == [3, 3, 3]
-        wait_until(viewer.funds.all)
-        wait_until(lambda: len({it.feed.kind for it in viewer.outcomes.list() if it.ask}) == 2)
-    vote = shlex.join(OUTCRY[:-1]) + " vote perpetual SOL --price-step 0.001 --size-step 0.1"
-    subprocess.run(["sh", "-c", devnet("env", "v0", cwd=tmp_path).stdout + vote], check=True)
-    assert devnet("down", cwd=tmp_path).returncode == 0
-    rest, _ = up.communicate(timeout=TROUBLE_S_MAX / 2)  # the bots would try for all of that time
-    assert (up.returncode, "another command has stopped them" in rest) == (0, True), rest
-    assert processes_below(tmp_path) == []
-
-
-@pytest.mark.cluster
-def test_sigterm_in_the_middle_of_the_demo_leaves_no_process(tmp_path):
+def test_ctrl_c_in_the_middle_of_the_demo_leaves_no_process(tmp_path):
     demo, said = begin("demo", "--validators", "2", cwd=tmp_path, until="all nodes answer")
     said += demo.stdout.readline()  # the first word of the traders, in the loop
-    code, rest = terminated(demo)
+    code, rest = stopped(demo, signal.SIGINT)
     assert (code, "Traceback" in rest) == (130, False), said + rest
     assert processes_below(tmp_path) == []
