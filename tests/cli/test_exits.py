@@ -84,7 +84,6 @@ def test_until_the_exchange_is_silent_only_withdrawals_are_paid(told, outcry):
 
 
 @pytest.mark.long
-@on_forks_too()
 def test_who_has_no_coins_has_somebody_else_take_it_out_for_a_part(books, told, outcry, tmp_path):
     books.bench.advance(SILENCE_S + 1)
     books.bench.send("stop", 0)

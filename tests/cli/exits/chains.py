@@ -1,6 +1,20 @@
 """What the tests of `outcry exit` do to a chain, and ask of it."""
 
+import pytest
+
 from outcry.settlement.faults import ChainContradiction
+
+# Of the later forks it asks for more gas. `tests.settlement.forks` runs the vault on both.
+on_amsterdam_too = pytest.mark.parametrize(
+    "evm",
+    [
+        pytest.param(None, id="embedded"),
+        pytest.param(
+            "amsterdam", id="ethereumjs-amsterdam", marks=pytest.mark.extras("ethereumjs")
+        ),
+    ],
+    indirect=True,
+)
 
 
 def drop_logs(monkeypatch):

@@ -20,7 +20,6 @@ from tests.features.funds.rules.world import FUND, SHARES, FundWorld
 from tests.settlement.books import Books
 from tests.settlement.conftest import Bench, evm_here
 from tests.settlement.ending import PLANS
-from tests.settlement.forks.ethereumjs import on_forks_too
 
 SILENCE_S = 1_000
 ANN, FRIEND = (Wallet.from_hex(dev_key(number).hex()) for number in (4, 5))
@@ -80,8 +79,16 @@ class EndedWorld(FundWorld):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("first", ["holder", pytest.param("friend", marks=pytest.mark.long)])
-@on_forks_too(pytest.mark.long)
+@pytest.mark.parametrize(
+    ("evm", "first"),
+    [
+        pytest.param(None, "friend", id="embedded"),
+        pytest.param(
+            "amsterdam", "holder", id="ethereumjs-amsterdam", marks=pytest.mark.extras("ethereumjs")
+        ),
+    ],
+    indirect=["evm"],
+)
 def test_holders_leave_by_a_kit_or_a_friend_and_the_vault_ends_at_zero(
     evm, first, outcry, monkeypatch, tmp_path
 ):

@@ -24,12 +24,12 @@ from outcry.settlement import Chain, Deployer, TokenDeployment, TokenPlan, dev_k
 from outcry.settlement.faults import DebtUncovered, PaymentUnknown, WatchKeysUnusable
 from outcry.settlement.loan_exit import LoanExit, Locked
 from outcry.settlement.pool import GRACE_S
+from tests.cli.exits.chains import on_amsterdam_too
 from tests.exchange.loan_world import COIN, TOKENS, LoanWorld
 from tests.exchange.perpetual_world import BTC_TOKEN, ETH, ETH_TOKEN, USD, USD_TOKEN
 from tests.exchange.world import NETWORK
 from tests.settlement.books import Books
 from tests.settlement.conftest import Bench, evm_here
-from tests.settlement.forks.ethereumjs import on_forks_too
 
 SILENCE_S = 1_000
 NODE_KEYS = create_keys()
@@ -168,7 +168,7 @@ def node(world, outcry):  # noqa: ARG001  # it changes the folder first
 
 
 @pytest.mark.long
-@on_forks_too(pytest.mark.long)
+@on_amsterdam_too
 def test_owners_and_lenders_empty_the_vault(world, vault_of, node, outcry):
     vault = vault_of(accounts=True)
     assert "outcry lend redeem" in vault.run("lea", "exit").out
@@ -251,7 +251,6 @@ def test_a_debt_above_its_pledges_is_paid_only_if_it_is_named(vault_of):
 
 
 @pytest.mark.long
-@on_forks_too(pytest.mark.long)
 def test_a_debt_in_the_coin_of_the_chain_comes_with_the_first_pledge(vault_of):
     plans = [*PLANS]
     plans[USD_TOKEN] = TokenDeployment("ETH", checksum_address(bytes(20)), 15, 1_000)
@@ -281,7 +280,6 @@ def test_an_owner_without_money_pays_with_pledges_by_a_kit(vault_of, outcry, mon
 
 
 @pytest.mark.long
-@on_forks_too(pytest.mark.long)
 def test_others_send_shares_and_free_pledges_but_pay_no_debt(world, vault_of, monkeypatch):
     vault = vault_of().end()
     vault.bench.send("stop", 0)

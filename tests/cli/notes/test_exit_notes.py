@@ -21,11 +21,10 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.privacy.keys import ProvingKeys, kept_at
 from outcry.settlement import Deployer, dev_key
 from outcry.settlement.pool import pool_address
-from tests.cli.exits.chains import drop_logs
+from tests.cli.exits.chains import drop_logs, on_amsterdam_too
 from tests.privacy.wallet.log import FEE, Log, Person
 from tests.settlement.books import Books
 from tests.settlement.conftest import Bench, evm_here
-from tests.settlement.forks.ethereumjs import on_forks_too
 
 SILENCE_S = 1_000
 ANN, BOB = (Wallet.from_hex(letter * 64) for letter in "ab")
@@ -101,7 +100,7 @@ def paid(outcry):
 
 
 @pytest.mark.long
-@on_forks_too(pytest.mark.long)
+@on_amsterdam_too
 def test_the_vault_is_emptied_of_accounts_and_notes(exchange, outcry, paid, tmp_path):
     vault = exchange.bench.deployment.vault_bytes
     waiting = [("account 0", False), ("private notes", False)]
@@ -162,7 +161,6 @@ def test_a_run_proves_the_largest_notes_and_the_next_one_goes_on(
 
 
 @pytest.mark.long
-@on_forks_too(pytest.mark.long)
 def test_a_kit_pays_accounts_by_its_program_and_notes_by_its_log(
     exchange, outcry, paid, evm, monkeypatch, tmp_path
 ):
@@ -213,12 +211,7 @@ def test_without_the_proving_keys_accounts_are_paid_and_notes_wait(
 
 
 @pytest.mark.parametrize(
-    ("lie", "code"),
-    [
-        ("notes", "E736"),
-        pytest.param("nullifiers", "E736", marks=pytest.mark.long),
-        pytest.param("keys", "E737", marks=pytest.mark.long),
-    ],
+    ("lie", "code"), [("notes", "E736"), ("nullifiers", "E736"), ("keys", "E737")]
 )
 @pytest.mark.long
 def test_nothing_is_sent_to_a_pool_that_has_other_roots_or_keys(exchange, outcry, lie, code):
