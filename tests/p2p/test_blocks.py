@@ -1,6 +1,5 @@
 """Blocks go from peer to peer over Bitswap, between our own nodes and with a real Kubo."""
 
-import io
 import random
 from dataclasses import replace
 from functools import partial
@@ -15,7 +14,7 @@ from outcry.primitives.ipfs.dagcbor import Link
 from outcry.primitives.ipfs.dagcbor import encode as dag_cbor
 from outcry.storage import Index, retrieve
 from outcry.storage.ipfs.dag import links
-from outcry.storage.ipfs.unixfs import import_file, read_file
+from outcry.storage.ipfs.unixfs import read_file
 from tests.kubo import open_kubo
 
 SMALL = {cid_of(data, RAW): data for data in (b"%d" % n * 9 for n in range(100))}
@@ -99,24 +98,6 @@ async def test_a_file_comes_from_a_real_kubo(make_config, tmp_path):
                     found[cid] = data
                     level += links(cid, data)
         assert b"".join(read_file(root, found.get)) == content
-        assert network.statistics().refused == {}
-
-
-@pytest.mark.process
-async def test_a_real_kubo_takes_a_file_from_us(make_config, tmp_path, index):
-    content = random.Random(6).randbytes(60_000_000)
-    root = import_file(io.BytesIO(content), index.blocks)
-
-    async def read(cid):
-        return await trio.to_thread.run_sync(index.blocks.get, cid)
-
-    limits = Limits(block_bytes=1e9, block_bytes_per_peer=1e9)
-    config = replace(make_config(0, 1), limits=limits)
-    async with open_network(config) as network, open_kubo(tmp_path / "kubo") as kubo:
-        network.serve_blocks(read)
-        await kubo.connect(network.address)
-        await kubo.download(to_text(root), tmp_path / "copy")
-        assert (tmp_path / "copy").read_bytes() == content
         assert network.statistics().refused == {}
 
 

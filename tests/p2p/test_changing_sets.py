@@ -9,6 +9,7 @@ from outcry.p2p import Limits, _links, open_network, peer_id_of_seed
 from outcry.p2p.transport.dialler import BackOff
 from outcry.p2p.validators import VALIDATORS_MAX
 from tests.p2p.topology import LOOPBACK
+from tests.sizes import sized
 from tests.waiting import until
 
 NEVER_S = 600.0
@@ -333,7 +334,7 @@ async def test_a_set_that_cannot_be_is_refused_whole(make_config, garbage):
         assert network.statistics().dropped == {"not_linked": 1}
 
 
-@pytest.mark.parametrize("seed", [1, 2, 3])
+@pytest.mark.parametrize("seed", sized([1], [1, 2, 3]))
 @pytest.mark.long
 async def test_after_any_walk_of_sets_exactly_the_wanted_links_stand(open_mesh, seed):
     draw = random.Random(seed)

@@ -6,12 +6,12 @@ import pytest
 
 from outcry.p2p import open_network
 from outcry.primitives.ipfs.cid import read_cid, to_text
-from outcry.primitives.ipfs.unixfs import UNIXFS_V0, UNIXFS_V1, UNIXFS_V1_2025
+from outcry.primitives.ipfs.unixfs import UNIXFS_V0, UNIXFS_V1
 from outcry.storage import import_file
 from tests.kubo import open_kubo
 from tests.storage.file_contents import numbers
 
-PROFILES = {"ours": UNIXFS_V1, "kubo": UNIXFS_V0, "2025": UNIXFS_V1_2025}
+PROFILES = {"ours": UNIXFS_V1, "kubo": UNIXFS_V0}
 
 
 class Blocks(dict[bytes, bytes]):

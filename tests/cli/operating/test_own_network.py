@@ -1,17 +1,13 @@
-"""docs/operations/own-network.md, from top to bottom: founders' keys, the vault, the genesis, the
-nodes."""
+"""Founders' keys, the vault and the genesis of docs/operations/own-network.md.
+
+The rehearsal follows that page to the end, with running nodes.
+"""
 
 import json
-import os
 import re
-import shutil
-import subprocess
-import sys
-import time
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack
 from pathlib import Path
 
-import httpx
 import msgspec
 import pytest
 import typer
@@ -27,7 +23,6 @@ from tests.node.signing.house import held_port
 from tests.test_tidy import ROOT
 
 NAMES = ("ann", "ben", "cy")
-START_S_MAX = 90
 PAGE = (ROOT / "docs" / "operations" / "own-network.md").read_text()
 
 
@@ -66,7 +61,6 @@ def founders(outcry, chain, ports, monkeypatch):
 
 
 DEPLOY = ("settlement", "deploy", "network.toml", "--wallet", "payer.json", "--gas-money", "0.5")
-STAKE = ("wallet", "deposit", "12000", "XOM", "--wallet", "ann-wallet.json")
 
 
 def states(told):
@@ -179,48 +173,3 @@ def test_a_genesis_that_does_not_fit_its_vault_is_found_out(outcry):
     save_genesis(Path("forged.json"), structs.replace(genesis, exchange=unguarded))
     bad = outcry("settlement", "check", "forged.json", "--json")
     assert states(json.loads(bad.out))["version"] == "fail"
-
-
-@pytest.mark.cluster
-def test_founders_start_a_network_that_takes_their_stakes(outcry, founders, monkeypatch):
-    done = outcry(*DEPLOY, "--yes", "--json")
-    assert done.code == 0, done.err
-    peers = json.dumps(json.loads(done.out)["peers"])
-    with ExitStack() as running:
-        for name in founders:
-            shutil.copy("genesis.json", name)
-            config = Path(name, "node.toml")
-            text = config.read_text().replace("bootstrap = []", f"bootstrap = {peers}")
-            config.write_text(text.replace('confirmations = "finalized"', "confirmations = 0"))
-            running.enter_context(node(config))
-        monkeypatch.setenv("OUTCRY_NODE", f"http://127.0.0.1:{founders['ann']}")
-        wait_ready(founders["ann"])
-        assert outcry(*STAKE).code == 0
-        done = outcry("validator", "status", "ann", "--json")
-        assert json.loads(done.out)["stake"] == 10_000 * 10**8, done.out
-
-
-@contextmanager
-def node(config):
-    """`outcry node run` in a process of its own."""
-    command = [sys.executable, "-m", "outcry.cli.main", "node", "run", "--config", str(config)]
-    environment = {**os.environ, "PYTHONPATH": str(ROOT)}
-    with Path(f"{config}.log").open("wb") as log:
-        process = subprocess.Popen(command, env=environment, stdout=log, stderr=log)
-    try:
-        yield
-    finally:
-        process.terminate()
-        process.wait(START_S_MAX)
-
-
-def wait_ready(port):
-    deadline = time.monotonic() + START_S_MAX
-    while True:
-        assert time.monotonic() < deadline, Path("ann/node.toml.log").read_text()[-2_000:]
-        try:
-            if httpx.get(f"http://127.0.0.1:{port}/v1/health", trust_env=False).is_success:
-                return
-        except httpx.HTTPError:
-            pass
-        time.sleep(0.1)

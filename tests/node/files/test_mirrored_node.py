@@ -11,10 +11,8 @@ from tests.ipfs import ask, is_pinned, running_ipfs
 from tests.storage.test_verification import chain
 from tests.waiting import wait_until
 
-REAL = pytest.param("kubo", marks=[pytest.mark.extras("kubo"), pytest.mark.long])
 
-
-@pytest.fixture(params=["recorded", REAL])
+@pytest.fixture(params=[pytest.param("kubo", marks=pytest.mark.extras("kubo"))])
 def ipfs(request, tmp_path):
     with running_ipfs(request.param, tmp_path) as url:
         yield url

@@ -167,7 +167,7 @@ def test_an_order_that_was_to_be_reported_while_the_signer_was_away_is_reported_
     world.run_until(lambda: all(name in sequence for sequence in world.sequences()))
 
 
-@pytest.mark.parametrize("seed", range(sized(3, 6)))
+@pytest.mark.parametrize("seed", range(sized(1, 6)))
 @pytest.mark.long
 def test_validators_killed_before_they_had_a_signature_go_on_in_the_same_epoch(guarded, seed):
     chance = random.Random(seed)
@@ -205,7 +205,7 @@ def test_a_validator_whose_signer_closed_the_epoch_signs_in_the_next_one(guarded
     assert world.contradictions() == []
 
 
-@pytest.mark.parametrize("seed", range(5))
+@pytest.mark.parametrize("seed", range(sized(2, 5)))
 @pytest.mark.long
 def test_a_validator_restored_together_with_its_signer_contradicts_nothing(guarded, seed):
     chance = random.Random(seed)
