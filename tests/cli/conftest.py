@@ -81,10 +81,8 @@ def outcry_process(tmp_path: Path) -> Callable[..., Done]:
 
 
 @pytest.fixture
-def trade(network: SingleNode, outcry: Outcry, monkeypatch: pytest.MonkeyPatch) -> Outcry:
-    """The command with the network in its environment; JSON comes back decoded."""
-    monkeypatch.setenv("OUTCRY_NODE", network.url)
-    monkeypatch.setenv("OUTCRY_EVM", network.bank.url)
+def checked(outcry: Outcry) -> Outcry:
+    """The command, which has to end with `code`; JSON comes back decoded."""
 
     def run(*words: str, code: int = 0) -> Any:
         done = outcry(*words)
@@ -92,6 +90,14 @@ def trade(network: SingleNode, outcry: Outcry, monkeypatch: pytest.MonkeyPatch) 
         return json.loads(done.out) if "--json" in words and not code else done
 
     return run
+
+
+@pytest.fixture
+def trade(network: SingleNode, checked: Outcry, monkeypatch: pytest.MonkeyPatch) -> Outcry:
+    """The `checked` command with the network in its environment."""
+    monkeypatch.setenv("OUTCRY_NODE", network.url)
+    monkeypatch.setenv("OUTCRY_EVM", network.bank.url)
+    return checked
 
 
 @pytest.fixture

@@ -14,18 +14,18 @@ from msgspec import structs
 from outcry.client import Trader, Wallet, moving
 from outcry.client.store import RecordStore
 from outcry.exchange.types.genesis import OperatorGenesis
-from outcry.exchange.types.network import EPOCH_MS_MIN
 from outcry.exchange.types.resolutions import Moving
 from outcry.privacy.keys import ProvingKeys
 from outcry.settlement.evm import local_chain
-from tests.client.single_node import STAKING, SingleNode, running_validator
+from tests.client.single_node import STAKING, SingleNode, local_validator
 from tests.waiting import wait_until
 
-pytestmark = [pytest.mark.cluster, pytest.mark.long]
+pytestmark = pytest.mark.long
 
+EPOCH_S = 60
 OPERATOR = Wallet.from_hex("0c" * 32)
 RULES = {
-    "epoch_ms": EPOCH_MS_MIN,
+    "epoch_ms": 1_000 * EPOCH_S,
     "staking": structs.replace(STAKING, operators=[OperatorGenesis(OPERATOR.account, 2 * 10**6)]),
 }
 
@@ -39,9 +39,9 @@ class Networks:
 @pytest.fixture(scope="module")
 def networks(tmp_path_factory):
     chain, first, second = (tmp_path_factory.mktemp(name) for name in ("chain", "old", "new"))
-    with local_chain(chain) as evm, running_validator(first, evm, vault=1, **RULES) as old:
+    with local_chain(chain) as evm, local_validator(first, evm, vault=1, **RULES) as old:
         tokens = old.bank.deployment.tokens
-        with running_validator(second, evm, tokens=tokens, **RULES) as new:
+        with local_validator(second, evm, tokens=tokens, **RULES) as new:
             yield Networks(old, new)
 
 
@@ -50,6 +50,7 @@ def run(networks, outcry, monkeypatch):
     """The command for the old network, beside the wallets of an operator and of a trader."""
     monkeypatch.setenv("OUTCRY_NODE", networks.old.url)
     monkeypatch.setenv("OUTCRY_EVM", networks.old.bank.url)
+    skip_waits_for_payment(networks.old, monkeypatch)
     OPERATOR.save("operator.json", "secret", light=True)
     trader = Wallet.create()
     trader.save("outcry-wallet.json", "secret", light=True)
@@ -63,6 +64,21 @@ def run(networks, outcry, monkeypatch):
     return command
 
 
+def end_epoch(network):
+    network.local.advance(EPOCH_S, step=5)
+
+
+def skip_waits_for_payment(network, monkeypatch):
+    """End the epoch whenever a move begins to wait for the rollup block that pays it."""
+    payable = moving._payable
+
+    async def after_the_epoch(*arguments):
+        end_epoch(network)
+        return await payable(*arguments)
+
+    monkeypatch.setattr(moving, "_payable", after_the_epoch)
+
+
 def wait_until_final(network):
     """Until a rollup block names the successor. Each epoch has one, which is final at once."""
 
@@ -70,6 +86,7 @@ def wait_until_final(network):
         async with Trader.connect(network.url, Wallet.create(), evm=network.bank.url) as trader:
             return await moving.successor(trader)
 
+    end_epoch(network)
     wait_until(lambda: trio.run(named))
 
 
@@ -80,6 +97,7 @@ def kill_move_once_it_waits():
         process.kill()
 
 
+@pytest.mark.process
 def test_a_trader_follows_the_successor_although_the_command_is_killed(networks, run):
     new, as_operator = networks.new, ("--wallet", "operator.json")
     run("wallet", "deposit", "250.5", "USD")

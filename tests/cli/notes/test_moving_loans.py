@@ -13,13 +13,14 @@ from outcry.node.keys import load_keys
 from outcry.primitives.notes.development import development_keys
 from outcry.settlement import Deployer, dev_key
 from outcry.settlement.evm import local_chain
-from tests.cli.test_moving import wait_until_final
-from tests.client.single_node import STAKING, running_validator
+from tests.cli.test_moving import EPOCH_S, skip_waits_for_payment, wait_until_final
+from tests.client.single_node import STAKING, local_validator
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("_forged_proofs", "_no_liquidations")]
 
 OPERATOR = Wallet.from_hex("0c" * 32)
 RULES = {
+    "epoch_ms": 1_000 * EPOCH_S,
     "pool": PoolTerms(development_keys(), [100, 100], [10**12, 10**12]),
     "staking": structs.replace(STAKING, operators=[OperatorGenesis(OPERATOR.account, 2 * 10**6)]),
 }
@@ -28,13 +29,12 @@ RULES = {
 @pytest.fixture
 def networks(tmp_path_factory):
     chain, first, second = (tmp_path_factory.mktemp(name) for name in ("chain", "old", "new"))
-    with local_chain(chain) as evm, running_validator(first, evm, **RULES) as old:
+    with local_chain(chain) as evm, local_validator(first, evm, **RULES) as old:
         tokens = old.bank.deployment.tokens
-        with running_validator(second, evm, tokens=tokens, **RULES) as new:
+        with local_validator(second, evm, tokens=tokens, **RULES) as new:
             yield old, new
 
 
-@pytest.mark.long
 def test_a_move_names_the_commands_that_free_shares_and_pledges(networks, outcry, monkeypatch):
     def run(words):
         done = outcry(*words.split())
@@ -42,6 +42,7 @@ def test_a_move_names_the_commands_that_free_shares_and_pledges(networks, outcry
         return json.loads(done.out) if "--json" in words else done.out
 
     old, new = networks
+    skip_waits_for_payment(old, monkeypatch)
     keys, trader = load_keys(old.config.with_name("keys.json"), "secret"), Wallet.create()
     node = Wallet.from_hex(keys.evm.hex())
     monkeypatch.setenv("OUTCRY_NODE", old.url)
