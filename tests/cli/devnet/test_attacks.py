@@ -34,7 +34,10 @@ def test_it_prints_a_table_and_writes_what_it_saw(outcry, tmp_path):
     json_file, plot = tmp_path / "found.json", tmp_path / "found.png"
     done = outcry(*WORDS, "--json", str(json_file), "--plot", str(plot))
     written = json.loads(json_file.read_bytes())
-    assert done.code == (0 if written["passed"] else 1), done.err
+    assert (done.code, written["passed"]) == (0, True), done.err
+    [aim] = written["aims"]
+    assert not aim["holds"], "fast links win blind races"
+    assert f"not reached, an aim and no promise: {aim['asked']}" in done.out
     assert "sandwich blindly" in done.out
     assert "sealed order: guesses its side" in done.out
     assert "holds  no attacker gains from the content of a sealed order" in done.out
@@ -78,13 +81,3 @@ def test_without_matplotlib_it_says_what_to_install_before_it_begins(outcry, mon
 @pytest.mark.parametrize("words", ["--validators 4", "--trials 3", "--seed -1"])
 def test_numbers_out_of_bounds_are_wrong_use(outcry, words):
     assert outcry("devnet", "attacks", *words.split()).code == 2
-
-
-@pytest.mark.long
-def test_fast_links_win_blind_races_and_break_no_promise(outcry, tmp_path):
-    file = tmp_path / "found.json"
-    done = outcry(*WORDS, "--json", str(file))
-    assert done.code == 0, done.err
-    [aim] = json.loads(file.read_bytes())["aims"]
-    assert not aim["holds"]
-    assert f"not reached, an aim and no promise: {aim['asked']}" in done.out
