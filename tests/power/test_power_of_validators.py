@@ -12,10 +12,12 @@ from outcry.devnet.lab.chaos.schedule import PROCESS_KINDS, Kind, Schedule, Step
 from outcry.devnet.plan import Plan
 from outcry.devnet.processes import wait_until
 from outcry.devnet.wiring import PROCESSES_VARIABLE
+from tests.devnet.patience import ENDLESS_EPOCH_MS, patient_chaos
 from tests.power.cuts import discard_unflushed, logging_writes, needs_linux
 from tests.sizes import sized
 
-NAMES = ("v0", "v1", "v2", "v3")
+NAMES = sized(("v0", "v1"), ("v0", "v1", "v2", "v3"))
+EPOCH_MS = sized(ENDLESS_EPOCH_MS, 10_000)
 CYCLES = sized(1, 4)
 CYCLE_S = sized(15, 45)
 
@@ -60,14 +62,15 @@ def kills_and_cuts(seed, seconds, *_, **__):
 
 @needs_linux
 @pytest.mark.cluster
-@pytest.mark.realtime
+@pytest.mark.long
 def test_nothing_that_was_told_is_lost_and_nothing_is_signed_twice(tmp_path, monkeypatch):
     monkeypatch.setenv(PROCESSES_VARIABLE, "2")
     monkeypatch.setattr(run, "make_schedule", kills_and_cuts)
     rate = sized(5, 50)
     plan = ChaosPlan(CYCLES * CYCLE_S / 60, rate=rate, accounts=rate, each_process=True)
-    with LosingPower(tmp_path) as cluster:
-        report = run_chaos(cluster, Plan(4, 0, 2, epoch_ms=10_000), plan, print, trio.run)
+    size = Plan(validators=len(NAMES), traders=0, epoch_ms=EPOCH_MS)
+    with LosingPower(tmp_path) as cluster, patient_chaos():
+        report = run_chaos(cluster, size, plan, print, trio.run)
     print(cluster.discarded, report.orders, *report.findings, sep="\n")
     assert [item for item in report.findings if not item.holds] == []
     assert len(report.done) == len(report.schedule.steps)

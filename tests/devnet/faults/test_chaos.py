@@ -40,6 +40,7 @@ from outcry.devnet.plan import Plan
 from outcry.devnet.relays import Cuts, Ports, RelayPlan, Relays, Setup, _delayed
 from outcry.devnet.router import Device, Router, RouterSetup
 from outcry.devnet.wires import LinkProcess, around, lay_relays
+from tests.devnet.patience import ENDLESS_EPOCH_MS, patient_chaos
 
 LOOPBACK = "127.0.0.1"
 SECOND_S_MAX = 60
@@ -450,14 +451,14 @@ def short_run(tmp_path_factory):
     """Some seconds of chaos among four validators."""
     told = []
     cluster = Cluster(tmp_path_factory.mktemp("chaos") / "the state")
-    with cluster:
+    size = Plan(validators=4, traders=0, epoch_ms=ENDLESS_EPOCH_MS)
+    with cluster, patient_chaos():
         plan = ChaosPlan(minutes=0.21, seed=8, rate=15, accounts=4)
-        report = run_chaos(cluster, Plan(4, 0, 2), plan, told.append, trio.run)
+        report = run_chaos(cluster, size, plan, told.append, trio.run)
     return report, told
 
 
 @pytest.mark.cluster
-@pytest.mark.realtime
 def test_nothing_is_lost_when_validators_die_hang_and_lose_touch(short_run):
     report, _ = short_run
     assert [item for item in report.findings if not item.holds] == []
@@ -469,7 +470,6 @@ def test_nothing_is_lost_when_validators_die_hang_and_lose_touch(short_run):
 
 
 @pytest.mark.cluster
-@pytest.mark.realtime
 def test_a_report_of_chaos_is_json_and_says_when_validators_voted_again(short_run):
     report, told = short_run
     again = msgspec.json.decode(msgspec.json.encode(report))
@@ -479,7 +479,6 @@ def test_a_report_of_chaos_is_json_and_says_when_validators_voted_again(short_ru
 
 
 @pytest.mark.cluster
-@pytest.mark.realtime
 def test_a_wrong_finding_is_told_with_the_place_of_the_logs(short_run):
     report, _ = short_run
     wrong = msgspec.structs.replace(report, findings=[Finding("v2 has all orders", False, "none")])
