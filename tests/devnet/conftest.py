@@ -1,27 +1,30 @@
 """Real clusters for tests: processes on loopback, stopped whatever happens."""
 
-from contextlib import ExitStack, asynccontextmanager
+from contextlib import ExitStack
 
 import pytest
 
-from outcry.client import Trader, Wallet
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.plan import Plan
 from outcry.devnet.wiring import PROCESSES_VARIABLE
+from tests.devnet.patience import ENDLESS_EPOCH_MS
 
-SHARED = "outcry_cluster"
+SHARED = ("outcry_cluster", "small_cluster")
+ON_SMALL_CLUSTER = [pytest.mark.cluster, pytest.mark.xdist_group("clusters 2")]
+"""The marks of a test that uses `small_cluster`, so that only one worker starts it."""
 
 
 def pytest_collection_modifyitems(items):
-    """Who shares a cluster comes first, one after the other."""
-    items.sort(key=lambda item: SHARED not in item.fixturenames)
+    """Tests that share a cluster come first, one after the other."""
+    items.sort(key=lambda item: [name not in item.fixturenames for name in SHARED])
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_runtest_teardown(item, nextitem):
-    """Six idle nodes take half a processor: they end with the last test that needs them."""
-    if SHARED in item.funcargs and (nextitem is None or SHARED not in nextitem.fixturenames):
-        item.funcargs[SHARED].down()
+    """Idle nodes take processor time, so they end with the last test that needs them."""
+    for name in SHARED:
+        if name in item.funcargs and (nextitem is None or name not in nextitem.fixturenames):
+            item.funcargs[name].down()
 
 
 @pytest.fixture
@@ -39,9 +42,17 @@ def outcry_clusters(tmp_path_factory):
 
 @pytest.fixture(scope="session")
 def outcry_cluster(tmp_path_factory):
-    """Five validators, a gateway and a chain, shared by the tests that leave them whole."""
+    """Four validators and a gateway, shared by tests of agreement that leave them whole."""
     with new_cluster(tmp_path_factory) as cluster:
-        cluster.up(Plan(validators=5, gateways=1, traders=6, has_outside_pools=True))
+        cluster.up(Plan(validators=4, gateways=1, traders=2, epoch_ms=ENDLESS_EPOCH_MS))
+        yield cluster
+
+
+@pytest.fixture(scope="session")
+def small_cluster(tmp_path_factory):
+    """A validator, a gateway and outside pools, shared by tests that only need real processes."""
+    with new_cluster(tmp_path_factory) as cluster:
+        cluster.up(Plan(validators=1, gateways=1, traders=4, has_outside_pools=True))
         yield cluster
 
 
@@ -54,23 +65,3 @@ def two_processes(monkeypatch):
 def new_cluster(tmp_path_factory):
     """A space, because paths with spaces must work."""
     return Cluster(tmp_path_factory.mktemp("cluster") / "the state")
-
-
-@pytest.fixture
-def funded(outcry_cluster):
-    """`async with funded(0, node="v1") as trader`: an account with deposits and a key."""
-
-    @asynccontextmanager
-    async def connect(number, node="v0", deposits=(("XOM", "100"), ("USD", "1000"))):
-        state = outcry_cluster.state
-        wallet = Wallet.from_hex(state.traders[number].evm_secret)
-        api = outcry_cluster.node(node).api
-        async with Trader.connect(api, wallet, evm=state.evm) as trader:
-            for token, amount in deposits:
-                receipt = await trader.deposit(token, amount)
-                await trader.wait_credited(receipt)
-            authorized = await trader.authorize()
-            await trader.wait_executed(authorized.id)
-            yield trader
-
-    return connect

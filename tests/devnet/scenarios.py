@@ -1,5 +1,4 @@
-"""Steps of scenarios, most of them in perpetual markets. Each waits for a condition, and goes on if
-a price is stale for a moment."""
+"""Steps of scenarios on real clusters. Each waits for a condition."""
 
 import json
 import subprocess
@@ -8,17 +7,13 @@ from contextlib import asynccontextmanager
 
 import trio
 
-from outcry.client import OrderRejected
-from outcry.devnet.live.perpetuals import lots_held
+from outcry.client import Trader, Wallet
 from outcry.devnet.load import run_load
 from outcry.devnet.steering import steer
-from outcry.exchange.types.actions import Lifetime, Place, SelfTrade, Side
 
 WAIT_S = 120
 POLL_S = 0.2
-USD = 10**6
-BTC, ETH = "BTC-PERP", "ETH-PERP"
-PRICE_UNCERTAIN = "E215"
+ETH = "ETH-PERP"
 
 
 async def until(ask, condition=bool):
@@ -40,6 +35,17 @@ async def together(*steps):
     async with trio.open_nursery() as nursery:
         for step in steps:
             nursery.start_soon(one, step)
+
+
+@asynccontextmanager
+async def funded(cluster, number, node="v0"):
+    """One of a cluster's traders at this node, with 100 XOM, 1,000 USD and a trading key."""
+    wallet = Wallet.from_hex(cluster.state.traders[number].evm_secret)
+    async with Trader.connect(cluster.node(node).api, wallet, evm=cluster.state.evm) as trader:
+        await trader.deposit("XOM", "100")
+        await trader.wait_credited(await trader.deposit("USD", "1000"))
+        await trader.confirm(await trader.authorize())
+        yield trader
 
 
 async def start_load(cluster, genesis, plan, reports, task_status):
@@ -65,43 +71,6 @@ async def move(cluster, viewer, market, price):
     """Let all validators report a price, and wait until it is the mark."""
     steer(cluster.layout, {market: price})
     return await good(viewer, market, viewer.grid(market).price(price))
-
-
-async def done(trader, send):
-    """Have what `send` sends executed; if the price is uncertain, send it again."""
-    with trio.fail_after(WAIT_S):
-        while True:
-            try:
-                return await trader.confirm(await send())
-            except OrderRejected as fault:
-                if fault.code != PRICE_UNCERTAIN:
-                    raise
-            await trio.sleep(POLL_S)
-
-
-async def enter(trader, dollars, market=BTC):
-    """Margin, and the highest leverage."""
-    await together(
-        done(trader, lambda: trader.perpetuals.add_margin("USD", dollars)),
-        done(trader, lambda: trader.perpetuals.set_leverage(market, 100)),
-    )
-
-
-async def trade(taker, lots, maker, market=BTC):
-    """`taker` buys `lots` at the mark, below 0 sells them; `maker` was there first."""
-    view = await good(taker, market)
-    goal = lots_held(await taker.perpetuals.margin(), market) + lots
-
-    def send(trader, size, lifetime):
-        side = Side.BUY if size > 0 else Side.SELL
-        order = Place(view.id, side, view.mark, abs(size), lifetime, SelfTrade.CANCEL_RESTING, "")
-        return done(trader, lambda: trader.batch([order]))
-
-    with trio.fail_after(WAIT_S):
-        while lots_held(await taker.perpetuals.margin(), market) != goal:
-            if not await maker.orders(market):
-                await send(maker, -lots, Lifetime.GTC)
-            await send(taker, lots, Lifetime.IOC)
 
 
 class Command:

@@ -1,19 +1,19 @@
 """A showing on real validators."""
 
-import pytest
-
 from outcry.client import Wallet
 from outcry.client.synchronous import Trader
 from outcry.features.credentials.client.trader import PROOF_NAME
 from outcry.features.credentials.types.actions import AdmitIssuer, RemoveIssuer
+from tests.devnet.conftest import ON_SMALL_CLUSTER
 from tests.features.credentials.test_network import personal_data_in, resolve, stored
 from tests.features.credentials.world import ISSUER, credential
 
+pytestmark = ON_SMALL_CLUSTER
 
-@pytest.mark.cluster
-def test_five_validators_accept_a_proof_that_only_a_gateway_has(outcry_cluster):
-    state, folder = outcry_cluster.state, outcry_cluster.layout.root
-    url, wallet = state.nodes[-1].api, Wallet.from_hex(state.traders[5].evm_secret)
+
+def test_a_validator_accepts_a_proof_that_only_a_gateway_has(small_cluster):
+    state, folder = small_cluster.state, small_cluster.layout.root
+    url, wallet = state.nodes[-1].api, Wallet.from_hex(state.traders[3].evm_secret)
     resolve(url, folder, AdmitIssuer(ISSUER))
     with Trader.connect(url, wallet, evm=state.evm) as holder:
         holder.wait_credited(holder.deposit("XOM", "100"))

@@ -28,7 +28,7 @@ async def arrived(read, *arguments):
     return await poll(attempt, WAIT_S)
 
 
-async def test_of_ten_buyers_through_five_nodes_one_gets_the_last_piece(outcry_cluster):
+async def test_of_four_buyers_through_four_validators_one_gets_the_last_piece(outcry_cluster):
     quotes, purchases, refusals = {}, {}, []
 
     async def authorize(trader):
@@ -48,9 +48,7 @@ async def test_of_ten_buyers_through_five_nodes_one_gets_the_last_piece(outcry_c
             refusals.append((fault.code, funds["USD"]))
 
     async with AsyncExitStack() as stack:
-        urls = [
-            outcry_cluster.node(name).api for name in ["g0", *["v0", "v1", "v2", "v3", "v4"] * 2]
-        ]
+        urls = [outcry_cluster.node(name).api for name in ("g0", "v0", "v1", "v2", "v3")]
         seller, *buyers = [
             await stack.enter_async_context(Trader.connect(url, Wallet.create())) for url in urls
         ]
@@ -65,7 +63,7 @@ async def test_of_ten_buyers_through_five_nodes_one_gets_the_last_piece(outcry_c
                 for buyer in buyers:
                     nursery.start_soon(work, buyer)
         [(winner, number)] = purchases.items()
-        assert refusals == [("E364", 30 * USD)] * 9
+        assert refusals == [("E364", 30 * USD)] * 3
         assert (
             await arrived(seller.marketplace.order_note, number)
         ).address == winner.wallet.address

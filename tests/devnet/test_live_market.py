@@ -5,14 +5,14 @@ import signal
 import subprocess
 import sys
 
-import pytest
-
 from outcry.client import Viewer
 from outcry.devnet.flow import read_flow
 from outcry.devnet.traders import running_nodes, wallet_of
 from outcry.exchange.types.actions import CancelClient, Place, Replace
+from tests.devnet.conftest import ON_SMALL_CLUSTER
 
-pytestmark = pytest.mark.cluster
+pytestmark = ON_SMALL_CLUSTER
+
 
 MARKET = "XOM-USD"
 PERPETUALS = ["BTC-PERP", "ETH-PERP", "XOM-PERP"]
@@ -34,9 +34,9 @@ def outcry(cluster, *arguments):
     )
 
 
-async def test_bots_trade_until_ctrl_c_and_leave_nothing_open(outcry_cluster, tmp_path):
+async def test_bots_trade_until_ctrl_c_and_leave_nothing_open(small_cluster, tmp_path):
     summary = tmp_path / "summary.json"
-    bots = outcry(outcry_cluster, "live", "--minutes", WAIT_S / 60, "--json", summary)
+    bots = outcry(small_cluster, "live", "--minutes", WAIT_S / 60, "--json", summary)
     busy = set()
     for line in bots.stdout:  # a head, then a line for each market every five seconds
         cells = line.split()
@@ -53,7 +53,7 @@ async def test_bots_trade_until_ctrl_c_and_leave_nothing_open(outcry_cluster, tm
     assert [(one["market"], one["trades"] >= 3) for one in last["others"]] == [
         (market, True) for market in PERPETUALS
     ]
-    async with Viewer.connect(running_nodes(outcry_cluster)) as viewer:
+    async with Viewer.connect(running_nodes(small_cluster)) as viewer:
         for market in (MARKET, *PERPETUALS):
             maker = wallet_of(f"{market} maker", viewer.network).account
             assert await viewer.account_orders(maker) == []
@@ -62,14 +62,14 @@ async def test_bots_trade_until_ctrl_c_and_leave_nothing_open(outcry_cluster, tm
         assert held == ["USD"]
 
 
-async def test_orders_from_a_file_are_in_the_record_of_the_network(outcry_cluster, tmp_path):
+async def test_orders_from_a_file_are_in_the_record_of_the_network(small_cluster, tmp_path):
     given, found, told = (tmp_path / name for name in ("given.csv", "found.csv", "told.json"))
     given.write_text(FLOW)
-    assert outcry(outcry_cluster, "replay-flow", given, "--json", told).wait(WAIT_S) == 0
+    assert outcry(small_cluster, "replay-flow", given, "--json", told).wait(WAIT_S) == 0
     report = json.loads(told.read_text())
     assert (report["lines"], report["accepted"], report["refused"]) == (5, 4, {"E203": 1})
-    assert outcry(outcry_cluster, "record-flow", found).wait(WAIT_S) == 0
-    async with Viewer.connect(running_nodes(outcry_cluster)) as viewer:
+    assert outcry(small_cluster, "record-flow", found).wait(WAIT_S) == 0
+    async with Viewer.connect(running_nodes(small_cluster)) as viewer:
         grid, anna = viewer.grid(MARKET), wallet_of("anna", viewer.network).address
     asked = [line.action for line in read_flow(given, grid)][:3]
     recorded = [line.action for line in read_flow(found, grid) if line.trader == anna]

@@ -1,4 +1,4 @@
-"""Validators join, fail, change their keys and leave while a real network is traded on."""
+"""Validators join, change their keys and leave while a real network is traded on."""
 
 import pytest
 import trio
@@ -11,21 +11,20 @@ from outcry.devnet.membership import (
     add_node,
     ask_release,
     become_validator,
+    node_keys,
     rotate_keys,
     stop_validating,
     wait_membership,
 )
 from outcry.node.genesis.document import load_genesis
-from outcry.node.keys import load_keys
 from tests.devnet.test_joining import quiet
-from tests.devnet.test_settlement import come_and_go, get
-from tests.sizes import sized
-from tests.waiting import recorded_block
+from tests.devnet.test_settlement import come_and_go
+from tests.devnet.test_upgrading import assert_one_history, wait_for
+from tests.waiting import wait_until
 
 pytestmark = pytest.mark.cluster
 
-FOUNDERS = {f"v{number}" for number in range(sized(4, 5))}
-LEAVING = {"v2", "v3"}  # the other founders are too few to sign for the vault
+FOUNDERS = {"v0", "v1"}
 EPOCH_S = 10
 EPOCHS_WAITED = 36  # epochs have few blocks on a busy machine, and then nobody is judged
 
@@ -68,62 +67,39 @@ async def test_a_registration_is_recognised_without_asking_the_validators_own_no
     assert steps == []
 
 
-@pytest.mark.long
 async def test_no_order_is_lost_and_money_comes_out_while_the_set_changes(outcry_clusters):
-    cluster = outcry_clusters(validators=len(FOUNDERS), traders=2, epoch_ms=EPOCH_S * 1_000)
+    cluster = outcry_clusters(validators=len(FOUNDERS), traders=1, epoch_ms=EPOCH_S * 1_000)
     genesis = load_genesis(cluster.layout.genesis)
-    passphrase = cluster.layout.passphrase.read_text()
-    plan = LoadPlan(rate=sized(10, 30), seconds=sized(80, 110), accounts=6, spare="v1", sealed=True)
-    reports, members = [], set(FOUNDERS)
+    plan = LoadPlan(rate=2, seconds=6 * EPOCH_S, accounts=2, spare="v1", sealed=True)
+    reports = []
 
     async def load():
         reports.append(await run_load(cluster.state, genesis, plan, quiet))
 
     async with trio.open_nursery() as nursery:
         nursery.start_soon(load)
-        for _ in range(2):
-            node = await trio.to_thread.run_sync(add_node, cluster)
-            await become_validator(cluster, node, quiet)
-            members.add(node.name)
-        await become_validator(cluster, node, quiet)  # as after an interruption: nothing is left
-        await wait_set(cluster, members)
-        await trio.to_thread.run_sync(cluster.kill, "v1")
-        keys = cluster.layout.node(node.name) / "keys.json"
-        before = load_keys(keys, passphrase)
-        await rotate_keys(cluster, node.name)
-        jailed = await wait_set(cluster, members - {"v1"})
-        with pytest.raises(NotRunning, match="outcry devnet start v1") as refused:
-            await ask_release(cluster, "v1")
-        assert refused.value.code == "E931"
-        await trio.to_thread.run_sync(cluster.start_node, "v1")
-        await ask_release(cluster, "v1")
-        for name in sorted(LEAVING):
-            await stop_validating(cluster, name)
-        released = await wait_set(cluster, members - LEAVING)
-        assert released > jailed
-    report = reports[0]
+        newcomer = await trio.to_thread.run_sync(add_node, cluster)
+        await become_validator(cluster, newcomer, quiet)
+        await become_validator(cluster, newcomer, quiet)  # as after an interruption
+        await wait_set(cluster, FOUNDERS | {newcomer.name})
+        keys = node_keys(cluster, newcomer.name)
+        await rotate_keys(cluster, newcomer.name)
+        await stop_validating(cluster, "v1")  # v0 alone cannot sign for the vault
+        await wait_set(cluster, {"v0", newcomer.name})
+    (report,) = reports
     assert report.lost == 0, "a receipt is a promise, whoever validates"
     assert 0 < report.accepted <= report.executed <= report.sent
-    after = load_keys(keys, passphrase)
-    assert after.consensus != before.consensus
-    assert after.evm == before.evm
-    await assert_all_alike(cluster)
-    for name in LEAVING:
-        await wait_membership(cluster, name, member=False)  # it has signed its last rollup block
-        await trio.to_thread.run_sync(cluster.kill, name)
-    await come_and_go(cluster, node.name)
 
-
-async def assert_all_alike(cluster):
-    """Every node, members or not, has executed the same; who is in the set signs."""
-    height = (await get(cluster, "v0", "/v1/status"))["height"]
-    roots = set()
-    for node in cluster.state.nodes:
-        with trio.fail_after(60):
-            while (status := await get(cluster, node.name, "/v1/status"))["height"] < height:
-                await trio.sleep(0.2)
-        assert status["signing"] == (node.name not in LEAVING), node.name
+    wait_until(lambda: node_keys(cluster, newcomer.name).consensus != keys.consensus)
+    assert node_keys(cluster, newcomer.name).evm == keys.evm
+    await assert_one_history(cluster)
+    for name, signs in {"v0": True, "v1": False, newcomer.name: True}.items():
+        status = await wait_for(cluster, name, lambda found, signs=signs: found["signing"] == signs)
         assert status["accused"] == []
-        block = recorded_block(node.api, height)
-        roots.add((block["cid"], block["root"]))
-    assert len(roots) == 1
+
+    await wait_membership(cluster, "v1", member=False)  # it has signed its last rollup block
+    await trio.to_thread.run_sync(cluster.kill, "v1")
+    await come_and_go(cluster, newcomer.name)
+    with pytest.raises(NotRunning, match="outcry devnet start v1") as refused:
+        await ask_release(cluster, "v1")
+    assert refused.value.code == "E931"

@@ -77,7 +77,7 @@ async def test_counters_and_only_they_are_rated(outcry_cluster):
 
 async def test_labels_that_queries_group_by_are_there(outcry_cluster):
     found = await samples(outcry_cluster, "v1")
-    names = {f"v{number}" for number in range(5)}
+    names = {f"v{number}" for number in range(4)}
     for prefix, expected in (("outcry_validator_", names), ("outcry_peer_", names - {"v1"})):
         seen = {item.name for item in found if item.name.startswith(prefix)}
         assert seen
@@ -104,4 +104,4 @@ async def test_status_tells_who_signs_and_who_is_in_disgrace(outcry_cluster, nam
     assert told["signing"] is signs
     assert told["epoch"] >= 1
     assert told["accused"] == []
-    assert set(told["passed_over"]) <= {f"v{number}" for number in range(5)}
+    assert set(told["passed_over"]) <= {f"v{number}" for number in range(4)}

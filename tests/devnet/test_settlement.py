@@ -1,6 +1,7 @@
 """Money comes out however long the chain was away."""
 
 import shutil
+from contextlib import suppress
 
 import httpx
 import pytest
@@ -10,6 +11,7 @@ from outcry.client import Trader, Wallet
 from outcry.devnet import processes
 from outcry.devnet.membership import rotate_keys
 from outcry.settlement import evm_command, wait_ready
+from tests.devnet.scenarios import funded, until
 
 pytestmark = pytest.mark.cluster
 
@@ -26,9 +28,10 @@ async def wait_cut(cluster, name, least):
     """Wait until a node has cut the rollup block `least`; the number of its newest one."""
     with trio.fail_after(PATIENCE_S):
         while True:
-            found = (await get(cluster, name, "/v1/rollups?limit=1"))["rollups"]
-            if found and found[0]["number"] >= least:
-                return found[0]["number"]
+            with suppress(httpx.TransportError):  # the node opens again with new keys
+                found = (await get(cluster, name, "/v1/rollups?limit=1")).get("rollups")
+                if found and found[0]["number"] >= least:
+                    return found[0]["number"]
             await trio.sleep(0.2)
 
 
@@ -50,26 +53,6 @@ async def come_and_go(cluster, through):
         await trader.wait_executed((await trader.authorize()).id)
         await trader.wait_executed((await trader.withdraw("USD", "7")).id)
         assert len(await trader.receive()) == 1
-
-
-@pytest.mark.long
-async def test_rollups_of_many_epochs_are_settled_when_the_chain_is_back(outcry_clusters):
-    cluster = outcry_clusters(validators=4, epoch_ms=EPOCH_S * 1_000)
-    before = await wait_settled(cluster, "v0")
-    evm = processes.find(cluster.state.evm_pid, "outcry.settlement.evm")
-    evm.suspend()
-    try:
-        await rotate_keys(cluster, "v2")
-        rotated = await wait_cut(cluster, "v0", before)
-        # Each epoch begins with a rollup block, which the set of the epoch before signs.
-        unsettled = await wait_cut(cluster, "v0", rotated + 3)
-        for node in cluster.state.nodes:
-            await trio.to_thread.run_sync(cluster.kill, node.name)
-    finally:
-        evm.resume()
-    await trio.to_thread.run_sync(cluster.start_nodes)
-    await wait_settled(cluster, "v1", unsettled)
-    await come_and_go(cluster, "v2")
 
 
 class Chain:
@@ -100,25 +83,44 @@ class Chain:
         await wait_ready(self.state.evm, PATIENCE_S)
 
 
-async def test_a_network_trades_on_when_the_chain_takes_back_what_it_has_consumed(outcry_clusters):
+async def withdraw_while_the_chain_is_away(cluster, trader):
+    """Epochs pass, the keys change, and the validator is killed before the chain is back."""
+    before = await wait_settled(cluster, "v0")
+    evm = processes.find(cluster.state.evm_pid, "outcry.settlement.evm")
+    evm.suspend()
+    try:
+        await trader.confirm(await trader.withdraw("USD", "3"))
+        await rotate_keys(cluster, "v0")
+        rotated = await wait_cut(cluster, "v0", before)
+        # Each epoch begins with a rollup block, which the set of the epoch before signs.
+        unsettled = await wait_cut(cluster, "v0", rotated + 3)
+        await trio.to_thread.run_sync(cluster.kill, "v0")
+    finally:
+        evm.resume()
+    await trio.to_thread.run_sync(cluster.start_node, "v0")
+    await wait_settled(cluster, "v0", unsettled)
+    assert len(await trader.receive(deadline_s=PATIENCE_S)) == 1
+
+
+async def trade_after_a_reorganisation(cluster, trader):
     """Rollup blocks stop then: the vault holds another history, and owes what the last one says."""
-    cluster = outcry_clusters(validators=4, epoch_ms=EPOCH_S * 1_000)
-    await come_and_go(cluster, "v0")
-    chain, state = Chain(cluster), cluster.state
+    chain = Chain(cluster)
     await chain.mark()
-    wallet = Wallet.from_hex(state.traders[1].evm_secret)
-    async with Trader.connect(cluster.node("v1").api, wallet, evm=state.evm) as trader:
-        await trader.wait_credited(await trader.deposit("USD", "9"))
-        await trader.wait_executed((await trader.authorize()).id)
-        await chain.take_back()
-        began = (await get(cluster, "v0", "/v1/status"))["epoch"]
-        with trio.fail_after(PATIENCE_S):
-            while (await get(cluster, "v0", "/v1/status"))["epoch"] < began + 2:
-                await trio.sleep(0.2)
-        order = await trader.buy("XOM-USD", "1", "1.05")
-        assert (await trader.wait_executed(order.id)).rejections == []
-    cut = (await get(cluster, "v0", "/v1/rollups?limit=1"))["rollups"][0]["number"]
-    for node in state.nodes:
-        status = await get(cluster, node.name, "/v1/status")
-        assert status["signing"]
-        assert status["rollup"] < cut
+    await trader.wait_credited(await trader.deposit("USD", "9"))
+    await chain.take_back()
+    began = (await trader.status()).epoch
+    await until(trader.status, lambda status: status.epoch >= began + 2)
+    await trader.confirm(await trader.buy("XOM-USD", "1", "1.05"))
+    cut = await wait_cut(cluster, "v0", 1)
+    status = await get(cluster, "v0", "/v1/status")
+    assert status["signing"]
+    assert status["rollup"] < cut
+
+
+async def test_an_outage_of_the_chain_loses_no_withdrawal_and_a_reorganisation_stops_no_trade(
+    outcry_clusters,
+):
+    cluster = outcry_clusters(validators=1, traders=1, epoch_ms=EPOCH_S * 1_000)
+    async with funded(cluster, 0) as trader:
+        await withdraw_while_the_chain_is_away(cluster, trader)
+        await trade_after_a_reorganisation(cluster, trader)

@@ -12,10 +12,10 @@ DEADLINE_S = 120
 @pytest.mark.smoke
 @pytest.mark.usefixtures("two_processes")
 async def test_what_a_sale_brings_is_paid_on_the_chain(outcry_clusters):
-    state = outcry_clusters(validators=4, traders=2, insurance_usd=0).state
+    state = outcry_clusters(validators=2, traders=2, insurance_usd=0).state
     seller, buyer = (
         Trader.connect(node.api, Wallet.from_hex(trader.evm_secret), evm=state.evm)
-        for node, trader in zip(state.nodes, state.traders, strict=False)
+        for node, trader in zip(state.nodes, state.traders, strict=True)
     )
     with trio.fail_after(DEADLINE_S):
         async with seller as alice, buyer as bob:

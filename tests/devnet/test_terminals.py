@@ -1,34 +1,36 @@
 """Two people talk and trade in their terminals, each through a node of his own."""
 
-import pytest
 import trio
 
 from outcry.client import Wallet
+from tests.devnet.conftest import ON_SMALL_CLUSTER
+from tests.devnet.scenarios import funded
 from tests.terminal import Terminal
 
-pytestmark = pytest.mark.cluster
+pytestmark = ON_SMALL_CLUSTER
+
 
 MARKET = "XOM-USD"
 
 
 async def test_two_people_talk_and_trade_through_different_nodes(
-    outcry_cluster, funded, tmp_path, monkeypatch
+    small_cluster, tmp_path, monkeypatch
 ):
-    state = outcry_cluster.state
+    state = small_cluster.state
     monkeypatch.setenv("OUTCRY_PASSPHRASE", "two people")
-    for number, name in ((4, "ann"), (5, "ben")):
-        async with funded(number, node="v0") as trader:
+    for number, name in ((2, "ann"), (3, "ben")):
+        async with funded(small_cluster, number) as trader:
             await trader.wait_executed((await trader.names.take(name)).id)
         wallet = Wallet.from_hex(state.traders[number].evm_secret)
         wallet.save(tmp_path / f"{name}.json", "two people", light=True)
 
     def talk() -> None:
         def join(name: str, node: str) -> Terminal:
-            nodes = {"OUTCRY_NODE": outcry_cluster.node(node).api}
+            nodes = {"OUTCRY_NODE": small_cluster.node(node).api}
             words = ["chat", "join", MARKET, "--wallet", str(tmp_path / f"{name}.json")]
             return Terminal.running(words, nodes, tmp_path)
 
-        with join("ann", "v1") as ann, join("ben", "v3") as ben:
+        with join("ann", "v0") as ann, join("ben", "g0") as ben:
             for each in (ann, ben):
                 each.wait("/help")
             ann.type("who wants XOM?")

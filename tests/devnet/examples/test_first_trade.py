@@ -10,10 +10,19 @@ from pathlib import Path
 
 import pytest
 
+from outcry.client.synchronous import Viewer
+from outcry.devnet.steering import steer
+from tests.devnet.conftest import ON_SMALL_CLUSTER
+from tests.devnet.scenarios import says
+from tests.waiting import wait_until
+
+pytestmark = ON_SMALL_CLUSTER
+
 ROOT = Path(__file__).resolve().parents[3]
 README = (ROOT / "README.md").read_text()
 PAGE = (ROOT / "docs" / "trading" / "first-trade.md").read_text()
 TRADE_S_MAX = 120
+XOM, PRICE = "XOM-PERP", "1.01"
 
 
 def block(page: str, first: str, language: str = "") -> str:
@@ -23,12 +32,12 @@ def block(page: str, first: str, language: str = "") -> str:
 
 
 @pytest.fixture
-def terminal(outcry_cluster, tmp_path):
+def terminal(small_cluster, tmp_path):
     """Runs what one terminal is told, until the first command fails; gives what it printed."""
     bin_folder = Path(sys.executable).parent
 
     def run(typed: str) -> str:
-        place = f"--dir {shlex.quote(str(outcry_cluster.layout.root))}"
+        place = f"--dir {shlex.quote(str(small_cluster.layout.root))}"
         typed = re.sub(r"(outcry devnet env \w+)", rf"\1 {place}", typed)
         ended = subprocess.run(
             ["bash", "-euc", typed],
@@ -47,29 +56,31 @@ def terminal(outcry_cluster, tmp_path):
         run(f'eval "$(outcry devnet env {name})"; outcry order cancel-all')
 
 
-@pytest.mark.cluster
-def test_a_new_user_trades_on_the_first_screen(terminal):
+@pytest.fixture
+def _steady_price(small_cluster):
+    """A market order pays at most 5% more than the index, which must not walk below 1 USD."""
+    steer(small_cluster.layout, {XOM: PRICE})
+    with Viewer.connect(small_cluster.node("v0").api) as viewer:
+        wait_until(lambda: viewer.perpetuals.market(XOM).index == viewer.grid(XOM).price(PRICE))
+    yield
+    steer(small_cluster.layout, {XOM: None})
+
+
+@pytest.mark.usefixtures("_steady_price")
+def test_a_new_user_trades_by_command_and_from_python_and_reads_the_vault(terminal):
     terminal(block(PAGE, "env bob"))
     told = terminal(block(README, "env alice").replace('export PATH="$PWD/.venv/bin:$PATH"', ""))
     assert "buy 5 XOM-USD at market, 5 filled" in told
     assert "paid in 0x" in told
 
-
-@pytest.mark.cluster
-def test_the_same_trade_from_python(terminal):
     script = shlex.quote(block(PAGE, "from outcry", "python"))
     terminal(block(PAGE, "env bob"))
     assert "XOM " in terminal(f'eval "$(outcry devnet env alice)"; python -c {script}')
 
-
-@pytest.mark.cluster
-def test_the_same_terminal_reads_the_vault_without_a_node(terminal):
     told = terminal('eval "$(outcry devnet env alice)"; unset OUTCRY_NODE; outcry exit --json')
     assert json.loads(told)["stopped"] is False
 
 
-@pytest.mark.cluster
-def test_an_account_without_play_money_is_not_offered(terminal):
-    told = terminal("(outcry devnet env zoe 2>&1 || echo ended with $?)")
+async def test_an_account_without_play_money_is_not_offered(small_cluster):
+    told = await says(small_cluster, "env", "zoe", code=2)
     assert "alice, bob" in " ".join(told.split())
-    assert "ended with 2" in told

@@ -7,12 +7,13 @@ import subprocess
 import sys
 from contextlib import contextmanager
 
-import pytest
-
 from outcry.client import Wallet
+from tests.devnet.conftest import ON_SMALL_CLUSTER
 from tests.devnet.examples.test_first_trade import ROOT, block
 from tests.routing.world import SwapWorld
 from tests.waiting import WAIT_S, wait_until
+
+pytestmark = ON_SMALL_CLUSTER
 
 PAGE = (ROOT / "docs" / "trading" / "swaps.md").read_text()
 TWAP = "swap 600 USD ETH --strategy twap --slices 600 --venue alpha --yes --id long"
@@ -43,17 +44,16 @@ class Terminal:
         return printed
 
 
-@pytest.mark.cluster
-def test_the_first_swap_works_and_a_killed_twap_goes_on(outcry_cluster):
-    terminal = Terminal(root := outcry_cluster.layout.root)
+def test_the_first_swap_works_and_a_killed_twap_goes_on(small_cluster):
+    terminal = Terminal(root := small_cluster.layout.root)
     lines = block(PAGE, "env alice").splitlines()[1:]
     assert "filled" in [terminal.run(line.removeprefix("outcry ")) for line in lines][-1]
 
     def signed():
         return len(list(root.glob("wallets/*.swaps/*/transactions/long/*/swap.json")))
 
-    alice = Wallet.from_hex(outcry_cluster.state.traders[0].evm_secret)
-    with SwapWorld(outcry_cluster.state.evm, root) as world:
+    alice = Wallet.from_hex(small_cluster.state.traders[0].evm_secret)
+    with SwapWorld(small_cluster.state.evm, root) as world:
         before = world.balance(alice, "ETH")
         with terminal.started(TWAP):
             wait_until(signed)

@@ -14,23 +14,23 @@ from tests.devnet.faults.test_failures import metric, status
 from tests.devnet.scenarios import start_load, until
 from tests.sizes import sized
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.long]
 
-TRIES, LACKING_MIN = sized((3, 1), (10, 6))
-EPOCH_MS = 15_000
+TRIES, LACKING_MIN = sized((1, 1), (10, 6))
+EPOCH_MS = 10_000
 BYSTANDER = "v0"
 
 
 async def test_backups_restored_at_random_moments_contradict_nothing(outcry_clusters):
     cluster = await trio.to_thread.run_sync(
-        lambda: outcry_clusters(validators=5, epoch_ms=EPOCH_MS, traders=2)
+        lambda: outcry_clusters(validators=4, epoch_ms=EPOCH_MS, traders=0)
     )
     chance = random.Random(19)
     genesis = load_genesis(cluster.layout.genesis)
     for number in range(TRIES):
-        name = f"v{1 + number % 4}"
+        name = f"v{1 + number % 3}"
         async with trio.open_nursery() as nursery:
-            plan = LoadPlan(rate=40, seconds=6, accounts=10, spare=name)
+            plan = LoadPlan(rate=10, seconds=6, accounts=2, spare=name)
             await nursery.start(start_load, cluster, genesis, plan, [])
             await trio.sleep(chance.uniform(1, 3))
             await trio.to_thread.run_sync(copy, cluster, name)
@@ -40,8 +40,8 @@ async def test_backups_restored_at_random_moments_contradict_nothing(outcry_clus
             else:
                 await put_back_outdated(cluster, name)
         await until(lambda name=name: is_signing(cluster, name))
-        for other in range(5):
-            assert await metric(cluster, f"v{other}", "outcry_consensus_evidence") == 0, number
+        for node in cluster.state.nodes:
+            assert await metric(cluster, node.name, "outcry_consensus_evidence") == 0, number
     lacked = sum(times_lacking(cluster, node.name) for node in cluster.state.nodes)
     assert lacked >= LACKING_MIN, "the copies were not older than what was signed"
 

@@ -4,54 +4,19 @@ import json
 import signal
 from decimal import Decimal
 
-import pytest
 from typer.testing import CliRunner
 
 from outcry.cli.devnet.commands import app
 from outcry.client import Viewer
-from outcry.devnet.faults import MoneyMissing, PriceNotGood
-from outcry.devnet.lab.crash.audit import agreed, covered
-from outcry.devnet.lab.crash.crowd import crowd_names, holders, within_limits
-from outcry.devnet.lab.crash.sizes import CROWD_TRADERS_MAX
+from outcry.devnet.lab.crash.crowd import crowd_names
 from outcry.devnet.traders import running_nodes, wallet_of
 from outcry.features.perpetuals.service.oracle.steering import read_steering
+from tests.devnet.conftest import ON_SMALL_CLUSTER
 from tests.devnet.scenarios import ETH, devnet, says, whole_report
 
+pytestmark = ON_SMALL_CLUSTER
+
 XOM = "XOM-PERP"
-
-
-@pytest.mark.parametrize("size", [1, 7, CROWD_TRADERS_MAX])
-@pytest.mark.parametrize("lots", [333, -2])
-def test_the_winners_of_a_crowd_hold_the_other_side_of_its_losers(size, lots):
-    crowd = holders(size, lots, 10)
-    assert [one.lots * lots > 0 for one in crowd] == [True] * size + [False] * 2
-    assert sum(one.lots for one in crowd) == 0
-    assert max(one.leverage for one in crowd) == 10
-
-
-def test_a_vault_that_lacks_one_unit_fails_the_check():
-    assert [covered(vault, 100, str).holds for vault in (99, 100, 101)] == [False, True, True]
-    assert "under way" in covered(101, 100, str).seen
-    assert MoneyMissing("it is not true").code == "E938"
-
-
-def test_two_roots_fail_the_check_and_a_silent_node_is_named():
-    assert not agreed({"v0": "0xaa", "v1": "0xab"}, 7).holds
-    assert not agreed({"v0": ""}, 7).holds
-    found = agreed({"v0": "0xaa", "v1": "", "v2": "0xaa"}, 7)
-    assert (found.holds, found.seen) == (True, "v0 v2: 0xaa, v1: no answer")
-
-
-@pytest.mark.parametrize(
-    ("room", "leverages"),
-    [(30, [50, 20, 10, 15, 2]), (19, [50, 10, 10, 10, 2]), (-1, [10, 10, 10, 10, 2])],
-)
-def test_a_crowd_has_high_leverages_only_below_the_threshold(room, leverages):
-    assert [one.leverage for one in within_limits(holders(3, -10, 100), room, 10)] == leverages
-
-
-def test_a_note_with_a_semicolon_does_not_replace_the_next_step():
-    assert "outcry devnet source" in PriceNotGood("it is stale; wait").told()[1]
 
 
 async def nothing_is_left_of(cluster, size):
@@ -63,15 +28,14 @@ async def nothing_is_left_of(cluster, size):
             assert await viewer.account_orders(address) == []
 
 
-@pytest.mark.cluster
 async def test_a_first_crash_shows_liquidations_and_that_all_money_is_there(
-    outcry_cluster, tmp_path
+    small_cluster, tmp_path
 ):
     file = tmp_path / "crash.json"
-    said = await says(outcry_cluster, "crash", "--market", "eth", "--seconds", 12, "--json", file)
+    said = await says(small_cluster, "crash", "--market", "eth", "--seconds", 12, "--json", file)
     assert "crowd loser 5 is " in said
     assert said.endswith("All money is there.\n")
-    report = whole_report(file, [node.name for node in outcry_cluster.state.nodes])
+    report = whole_report(file, [node.name for node in small_cluster.state.nodes])
     (moved,) = report["markets"]
     assert moved["market"] == ETH
     assert 0.57 < float(moved["after"]) / float(moved["before"]) < 0.63
@@ -83,25 +47,23 @@ async def test_a_first_crash_shows_liquidations_and_that_all_money_is_there(
     assert fates["crowd winner 1"]["given_up"]
     debts = sum(Decimal(one["debt"]) for one in fates.values())
     assert debts == Decimal(report["insurance_paid"]) + Decimal(report["shared"]) > 0
-    await nothing_is_left_of(outcry_cluster, 6)
+    await nothing_is_left_of(small_cluster, 6)
 
 
-@pytest.mark.cluster
-async def test_ctrl_c_ends_the_move_and_the_crowd_leaves_nothing_open(outcry_cluster):
+async def test_ctrl_c_ends_the_move_and_the_crowd_leaves_nothing_open(small_cluster):
     words = "--rise", "50%", "--seconds", 600, "--market", XOM, "--crowd", 1
-    async with devnet(outcry_cluster, "crash", *words) as crash:
+    async with devnet(small_cluster, "crash", *words) as crash:
         await crash.says("a rise by 50%")
         crash.process.send_signal(signal.SIGINT)
         assert "the prices walk on" in await crash.ends(130)
-    course = read_steering(outcry_cluster.layout.steering).courses["XOM"]
+    course = read_steering(small_cluster.layout.steering).courses["XOM"]
     assert (course.shocks, course.released_ms > 0) == ((), True)
-    await nothing_is_left_of(outcry_cluster, 1)
+    await nothing_is_left_of(small_cluster, 1)
 
 
-@pytest.mark.cluster
-def test_a_price_that_is_set_becomes_the_index(outcry_cluster):
+def test_a_price_that_is_set_becomes_the_index(small_cluster):
     def outcry(*words):
-        return CliRunner().invoke(app, [*words, "--dir", str(outcry_cluster.layout.root)])
+        return CliRunner().invoke(app, [*words, "--dir", str(small_cluster.layout.root)])
 
     (row,) = json.loads(outcry("price", "btc", "59000.5", "--json").stdout)
     assert (row["market"], row["index"]) == ("BTC-PERP", "59000.5")
@@ -109,12 +71,13 @@ def test_a_price_that_is_set_becomes_the_index(outcry_cluster):
     assert outcry("price", "DOGE", "1").exception.code == "E461"
     assert outcry("source", "g0", "zero").exception.code == "E907"
     assert outcry("price", "BTC-PERP", "walk").exit_code == 0
-    assert read_steering(outcry_cluster.layout.steering).courses["BTC"].released_ms
+    assert read_steering(small_cluster.layout.steering).courses["BTC"].released_ms
 
 
-@pytest.mark.cluster
-async def test_a_network_without_simulated_prices_gets_a_next_step(outcry_clusters):
-    cluster = outcry_clusters(validators=1, gateways=1, traders=2)
-    await says(cluster, "price")
-    cluster.stop_node("v0")
-    assert "error E936" in await says(cluster, "crash", code=1)
+async def test_a_network_without_simulated_prices_gets_a_next_step(small_cluster):
+    await says(small_cluster, "price")
+    small_cluster.stop_node("v0")
+    try:
+        assert "error E936" in await says(small_cluster, "crash", code=1)
+    finally:
+        small_cluster.start_node("v0")

@@ -6,17 +6,14 @@ import httpx
 import pytest
 import trio
 
-from outcry.client import Trader, Wallet
-from outcry.devnet import processes
-from outcry.devnet.load import LoadPlan
-from outcry.node.genesis.document import load_genesis
-from tests.devnet.scenarios import start_load
-from tests.waiting import recorded_block
+from outcry.client import Trader
+from tests.devnet.scenarios import funded, until
+from tests.devnet.test_settlement import get
+from tests.devnet.test_upgrading import assert_one_history
 
 pytestmark = pytest.mark.cluster
 
 MARKET = "XOM-USD"
-BLOCKS_APART = 10  # between two steps of a scenario
 
 
 async def status(cluster, name):
@@ -44,47 +41,6 @@ async def wait_height(cluster, names, height, seconds=60):
             while (await status(cluster, name))["height"] < height:
                 await ask_for_block(cluster, name, height)
                 await trio.sleep(0.1)
-
-
-async def wait_blocks(cluster, name, count):
-    await wait_height(cluster, [name], (await status(cluster, name))["height"] + count)
-
-
-async def wait_signed(trader):
-    """Wait until validators have signed the rollup block that holds a withdrawal."""
-    async with httpx.AsyncClient(trust_env=False, timeout=20) as http:
-        with trio.fail_after(60):
-            while not (found := await trader.withdrawals()):
-                await trio.sleep(0.1)
-            path = f"{trader.endpoints[0]}/v1/rollups/{found[0].rollup}"
-            while (await http.get(path)).json()["rollup"]["signature"] == "0x":
-                await trio.sleep(0.1)
-
-
-async def test_a_validator_killed_under_load_comes_back_and_agrees(outcry_cluster):
-    cluster = outcry_cluster
-    genesis = load_genesis(cluster.layout.genesis)
-    async with trio.open_nursery() as nursery:
-        reports, plan = [], LoadPlan(rate=60, seconds=12, accounts=10)
-        await nursery.start(start_load, cluster, genesis, plan, reports)
-        await wait_blocks(cluster, "v2", BLOCKS_APART)
-        await trio.to_thread.run_sync(cluster.kill, "v2")
-        await wait_blocks(cluster, "v0", BLOCKS_APART)
-        await trio.to_thread.run_sync(cluster.start_node, "v2")
-    report = reports[0]
-    assert report.lost == 0, "a receipt is a promise"
-    assert 0 < report.accepted <= report.executed <= report.sent
-    height = (await status(cluster, "v0"))["height"]
-    await wait_height(cluster, ["v2"], height)
-    votes = await metric(cluster, "v2", "outcry_consensus_votes")
-    with trio.fail_after(60):
-        while await metric(cluster, "v2", "outcry_consensus_votes") <= votes:
-            await trio.sleep(0.1)
-    names = [node.name for node in cluster.state.nodes]
-    blocks = [recorded_block(node.api, height) for node in cluster.state.nodes]
-    assert len({(block["cid"], block["root"]) for block in blocks}) == 1
-    for name in names:
-        assert await metric(cluster, name, "outcry_consensus_evidence") == 0, "signed twice"
 
 
 async def test_garbage_on_the_peer_port_stops_no_node(outcry_cluster):
@@ -121,66 +77,37 @@ async def test_garbage_on_the_api_stops_no_node(outcry_cluster):
         assert (await http.get(f"{api}/v1/health")).status_code == 200
 
 
-async def test_a_talk_is_the_same_everywhere_after_a_restart(outcry_cluster):
-    state = outcry_cluster.state
-    wallet = Wallet.from_hex(state.traders[1].evm_secret)
-    async with Trader.connect(outcry_cluster.node("v0").api, wallet, evm=state.evm) as trader:
-        await trader.wait_credited(await trader.deposit("USD", "1"))
-        await trader.wait_executed((await trader.authorize()).id)
-        await trader.say(MARKET, "before the restart")
-    await trio.to_thread.run_sync(outcry_cluster.stop_node, "v3")
-    async with Trader.connect(outcry_cluster.node("v1").api, wallet) as trader:
-        await trader.say(MARKET, "while v3 was away")
-    await trio.to_thread.run_sync(outcry_cluster.start_node, "v3")
-    async with httpx.AsyncClient(trust_env=False, timeout=20) as http:
-        with trio.fail_after(60):
-            while True:
-                histories = []
-                for node in state.nodes:
-                    answer = await http.get(f"{node.api}/v1/chat/{MARKET}")
-                    histories.append([item["cid"] for item in answer.json()["messages"]])
-                if all(history == histories[0] for history in histories):
-                    break
-                await trio.sleep(0.2)
-    assert len(histories[0]) >= 2
+async def talks(cluster):
+    """The different histories that the nodes have of the market's room."""
+    found = [await get(cluster, node.name, f"/v1/chat/{MARKET}") for node in cluster.state.nodes]
+    return {tuple(message["cid"] for message in one["messages"]) for one in found}
 
 
-async def test_a_withdrawal_survives_a_restart_of_everybody_before_it_reached_the_chain(
+async def votes_in_a_new_block(cluster, name):
+    await wait_height(cluster, [name], (await status(cluster, name))["height"] + 1)
+    return await metric(cluster, name, "outcry_consensus_votes")
+
+
+async def test_a_validator_killed_right_after_its_receipts_keeps_them_and_catches_up(
     outcry_cluster,
 ):
-    cluster, state = outcry_cluster, outcry_cluster.state
-    wallet = Wallet.from_hex(state.traders[2].evm_secret)
-    async with Trader.connect(cluster.node("v0").api, wallet, evm=state.evm) as trader:
-        await trader.wait_credited(await trader.deposit("USD", "3"))
-        await trader.wait_executed((await trader.authorize()).id)
-        evm = processes.find(state.evm_pid, "outcry.settlement.evm")
-        evm.suspend()
-        try:
-            order = await trader.withdraw("USD", "3")
-            await trader.wait_executed(order.id)
-            await wait_signed(trader)  # and nobody can send it
-            for node in state.nodes:
-                await trio.to_thread.run_sync(cluster.kill, node.name)
-        finally:
-            evm.resume()
-        for node in state.nodes:
-            await trio.to_thread.run_sync(
-                lambda name=node.name: cluster.start_node(name, wait=False)
-            )
-        await trio.to_thread.run_sync(cluster.wait_all)
-        assert len(await trader.receive(deadline_s=60)) == 1
-
-
-async def test_an_order_whose_node_died_right_after_its_receipt_is_executed(outcry_cluster):
-    cluster, state = outcry_cluster, outcry_cluster.state
-    wallet = Wallet.from_hex(state.traders[3].evm_secret)
-    async with Trader.connect(cluster.node("v1").api, wallet, evm=state.evm) as trader:
-        await trader.wait_credited(await trader.deposit("USD", "50"))
-        await trader.wait_executed((await trader.authorize()).id)
-        sent = [await trader.buy(MARKET, "1", "0.01") for _ in range(3)]
-        cluster.kill("v1")
-    await trio.to_thread.run_sync(cluster.start_node, "v1")
-    async with Trader.connect(cluster.node("v0").api, wallet) as trader:
+    cluster = outcry_cluster
+    async with funded(cluster, 0, "v0") as alice:
+        await alice.say(MARKET, "before the kill")
+        async with funded(cluster, 1, "v1") as bob:
+            sent = [await bob.buy(MARKET, "1", "0.01") for _ in range(3)]
+            cluster.kill("v1")
+        await alice.confirm(await alice.cancel_all())  # the other three go on
+        await alice.say(MARKET, "while v1 was away")
+        await trio.to_thread.run_sync(cluster.start_node, "v1")
+    async with Trader.connect(cluster.node("v0").api, bob.wallet) as bob:
         for order in sent:
-            await trader.wait_executed(order.id)
-        await trader.wait_executed((await trader.cancel_all()).id)
+            await bob.wait_executed(order.id)
+
+    (talk,) = await until(lambda: talks(cluster), lambda found: len(found) == 1)
+    assert len(talk) >= 2
+    votes = await metric(cluster, "v1", "outcry_consensus_votes")
+    await until(lambda: votes_in_a_new_block(cluster, "v1"), lambda now: now > votes)
+    await assert_one_history(cluster)
+    for node in cluster.state.nodes:
+        assert await metric(cluster, node.name, "outcry_consensus_evidence") == 0, "signed twice"

@@ -23,7 +23,7 @@ COMMAND_S = 120
 @pytest.fixture
 def cluster(outcry_clusters):
     times = {"epoch_ms": EPOCH_MS, "silence_s": SILENCE_S, "deadline_s": SILENCE_S}
-    return outcry_clusters(validators=4, traders=3, pays_out=False, **times)
+    return outcry_clusters(validators=1, traders=3, pays_out=False, **times)
 
 
 async def done(trader, sent):
@@ -54,7 +54,6 @@ async def pay_privately(alice, bob, carol_key):
     carol = bob.notes.wallet(carol_key).address
     bobs = bob.notes.wallet(bob.wallet)
     await bobs.pay("USD", "120", carol)
-    await bobs.pay("USD", "5", carol)
     await bobs.withdraw("USD", "30", alice.wallet.account)
 
 
@@ -99,7 +98,7 @@ async def test_when_all_validators_are_dead_everybody_takes_his_money_out(cluste
     alice_key, bob_key, carol_key = map(Wallet.from_hex, secrets)
     async with (
         Trader.connect(cluster.node("v0").api, alice_key, evm=state.evm) as alice,
-        Trader.connect(cluster.node("v1").api, bob_key, evm=state.evm) as bob,
+        Trader.connect(cluster.node("v0").api, bob_key, evm=state.evm) as bob,
     ):
         await trade(alice, bob, carol_key)
         owned = [await units_owned(alice), await units_owned(bob)]

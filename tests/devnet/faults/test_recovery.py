@@ -1,4 +1,4 @@
-"""Five validators run a build with two defects: blocks go on, and everybody's money comes out."""
+"""Validators run a build with two defects: blocks go on, and everybody's money comes out."""
 
 import pytest
 import trio
@@ -18,7 +18,7 @@ MARKET, WAIT_S = "XOM-USD", 90
 @pytest.fixture
 def cluster(tmp_path):
     with Cluster(tmp_path / "state") as made:
-        start_defective(made, Plan(validators=5, traders=2, epoch_ms=20_000), tmp_path / "build")
+        start_defective(made, Plan(validators=2, traders=2, epoch_ms=20_000), tmp_path / "build")
         yield made
 
 
@@ -64,8 +64,8 @@ async def test_blocks_go_on_after_a_defect_in_an_action_and_one_in_scheduled_wor
         assert recoveries(cluster) == {2}
         assert cluster.dead() == []
 
-        await trio.to_thread.run_sync(cluster.kill, "v4")
-        await trio.to_thread.run_sync(cluster.start_node, "v4")
+        await trio.to_thread.run_sync(cluster.kill, "v1")
+        await trio.to_thread.run_sync(cluster.start_node, "v1")
         await alice.confirm(await alice.cancel_all(), deadline_s=WAIT_S)
         await together(take_out(alice), take_out(bob))
     await assert_one_history(cluster)

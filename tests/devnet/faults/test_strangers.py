@@ -12,6 +12,7 @@ from outcry.node.sync.wire import PACKED_ITEMS_MAX, TOPIC_ENVELOPES
 from outcry.p2p import NetworkConfig, open_network
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
+from tests.devnet.scenarios import funded
 from tests.waiting import until
 
 pytestmark = pytest.mark.cluster
@@ -44,11 +45,11 @@ async def received(cluster):
 
 
 async def test_packs_of_nobodys_orders_end_at_the_first_validator_and_a_gateways_do_not(
-    outcry_cluster, funded
+    outcry_cluster,
 ):
     target, network = outcry_cluster.node("v0"), bytes.fromhex(outcry_cluster.state.network)
     packs = packs_of_nobody(network)
-    async with funded(5, "g0") as trader:
+    async with funded(outcry_cluster, 1, "g0") as trader:
         before = await received(outcry_cluster)
         config = NetworkConfig(network, secrets.token_bytes(32), bootstrap=[target.p2p])
         async with open_network(config) as stranger, trio.open_nursery() as nursery:
