@@ -151,7 +151,7 @@ def test_in_the_full_cast_those_who_fail_take_turns():
 
 @pytest.fixture(scope="module")
 def crowded():
-    world = World(full_cast(0), blocks=24, seed=8)
+    world = World(full_cast(0), blocks=BLOCKS_MIN, seed=8)
     assert list(world.run(5)) == [1, 2, 3, 4, 5]
     return world
 

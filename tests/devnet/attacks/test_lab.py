@@ -83,12 +83,13 @@ def test_faster_links_win_more_races(report):
     assert first.reports < last.reports
 
 
-@pytest.mark.long
-def test_the_same_seed_gives_the_same_report():
+def test_a_report_follows_from_its_seed_alone():
+    state = np.random.get_state()[1].copy()
     one, other, third = (
         msgspec.json.encode(attack(trials=TRIALS_MIN, seed=seed)) for seed in (5, 5, 6)
     )
     assert one == other != third
+    assert (np.random.get_state()[1] == state).all()
 
 
 def test_a_run_has_bounds():
@@ -160,9 +161,3 @@ def test_circles_are_counted_with_and_without_traps():
     found = check_circles(Counts(pairs={"read": PairCount(10), "traps": PairCount(6, 0, 4, 1)}))
     assert found.holds
     assert "1 of 4 inside components) with traps" in found.seen
-
-
-def test_chance_comes_from_the_seed_alone():
-    state = np.random.get_state()[1].copy()
-    attack(trials=TRIALS_MIN)
-    assert (np.random.get_state()[1] == state).all()
