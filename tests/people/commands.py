@@ -5,6 +5,8 @@ from decimal import Decimal
 
 import pytest
 
+from outcry.client import NodeUnreachable
+
 
 @pytest.fixture
 def run(node, outcry, monkeypatch, tmp_path):
@@ -26,3 +28,8 @@ def on_chain(trader, symbol):
     number, token = trader.known_tokens.find(symbol)
     units = trader.chain.token_balance(number) // trader.known_tokens.contracts[number].scale
     return Decimal(units).scaleb(-token.decimals)
+
+
+async def unreachable(*_, **_named):
+    """Stands in for a call whose node does not answer."""
+    raise NodeUnreachable("the node", "no answer")

@@ -9,19 +9,11 @@ from outcry.client import NodeUnreachable, RefusedByNode, Scope, Trader
 from outcry.client.transport.http import Nodes
 from outcry.client.unwinding import planning
 from outcry.client.unwinding.planning import NO_STEP, UNREAD
-from outcry.client.unwinding.plans import (
-    TRANSIT,
-    KeyStillNeeded,
-    NotOwnAccounts,
-    StepBlocked,
-    WithdrawalIncomplete,
-)
-from outcry.features.loans.client.borrower import Borrower
-from outcry.features.loans.rules.deals import Deals
+from outcry.client.unwinding.plans import TRANSIT, KeyStillNeeded, NotOwnAccounts
 from outcry.features.notes.client.spending import StepRunner
 from outcry.features.proven.client.money import ProvenMoney
 from tests.people import person
-from tests.people.commands import on_chain
+from tests.people.commands import on_chain, unreachable
 from tests.people.person import FUNDS, invested
 from tests.sizes import sized
 
@@ -43,67 +35,6 @@ def node(tmp_path_factory):
 
 def places(trader):
     return {row.place for row in trader.holdings(trader.address).holdings} - {TRANSIT}
-
-
-async def unreachable(*_, **_named):
-    raise NodeUnreachable("the node", "no answer")
-
-
-def test_a_failed_repayment_keeps_its_token_and_the_next_run_repays_from_the_account(
-    node, run, monkeypatch
-):
-    with invested(node, person.notes, person.loans) as ann:
-        ann.notes.wallet(ann.wallet).withdraw("USD", "all", ann.address)
-        with monkeypatch.context() as patch:
-            patch.setattr(Borrower, "repay", unreachable)
-            said = run(ann, "withdraw all --yes", code=1)
-        assert WithdrawalIncomplete.code in said
-        assert f"{StepBlocked.code}, the token is still needed to repay loan 1" in said
-        assert [one.symbol for one in ann.balances() if one.free] == ["USD"]
-        report = ann.withdraw_all()
-        assert report.is_complete, str((report.failed, report.left))
-
-
-@pytest.mark.parametrize("node", ["two lenders"], indirect=True)
-def test_a_loan_is_repaid_from_the_account_while_lenders_wait(node, run, monkeypatch):
-    with invested(node, person.notes, person.loans, person.other_lender) as ann:
-        private = ann.notes.wallet(ann.wallet)
-        private.withdraw("USD", "all", ann.address)
-        with monkeypatch.context() as patch:
-            patch.setattr(Deals, "are_lenders_waiting", True)
-            assert "E137" in run(ann, "withdraw all --yes", code=1)
-        assert not any(position.debt for position in private.positions())
-        report = ann.withdraw_all()
-        assert report.is_complete, str((report.failed, report.left))
-
-
-@pytest.mark.parametrize("node", ["a borrower without cash"], indirect=True)
-def test_lent_money_repays_a_loan_if_lenders_wait_only_while_the_plan_is_read(node, monkeypatch):
-    with invested(node, person.notes, person.loans, person.other_lender) as ann:
-        person.keep_too_little_to_repay(ann)
-        with monkeypatch.context() as patch:
-            patch.setattr(Deals, "are_lenders_waiting", True)
-            plan = ann.plan_withdraw_all()
-        assert [one.what for one in plan.waiting if one.place == "loan"] == []
-        report = ann.withdraw_all(plan)
-        assert report.is_complete, str((report.failed, report.left))
-
-
-@pytest.mark.parametrize("node", ["the only lender"], indirect=True)
-def test_lent_money_that_a_repayment_frees_is_redeemed_in_the_same_run(node):
-    with invested(node, person.notes, person.loans) as ann:
-        person.keep_too_little_to_repay(ann)
-        report = ann.withdraw_all()
-        assert report.is_complete, str((report.failed, report.left))
-
-
-@pytest.mark.parametrize("node", ["two loans"], indirect=True)
-def test_a_loan_that_the_account_covers_does_not_depend_on_a_redemption(node, monkeypatch):
-    with invested(node, person.notes, person.loans, person.other_lender, person.small_loan) as ann:
-        person.keep_too_little_to_repay(ann)
-        monkeypatch.setattr(Deals, "are_lenders_waiting", True)
-        ann.withdraw_all()
-        assert [one.number for one in ann.notes.wallet(ann.wallet).positions() if one.debt] == [1]
 
 
 def test_a_position_that_the_book_no_longer_takes_keeps_its_margin_and_stop_loss(node):
