@@ -1,6 +1,5 @@
 """Seeded histories mix all features; each block is checked, and nothing is found."""
 
-import os
 from collections import Counter
 from itertools import count
 from typing import get_args
@@ -15,7 +14,7 @@ from tests.all_features.scenario import HISTORY_BLOCKS, LIMITS, TOPICS, scenario
 from tests.all_features.search import run_seed, search
 from tests.all_features.traffic import ENTRIES, TRANSACTIONS
 from tests.all_features.work import exchange_modules
-from tests.devnet.lab.simulation.time_to_search import seconds_of_a_search
+from tests.devnet.lab.simulation.time_to_search import new_seeds
 
 # Histories for each topic. The rarest thing succeeds in about a quarter of those of its topic, so
 # other rules, which give other histories, make the search longer or shorter but do not fail it.
@@ -85,9 +84,8 @@ def test_everything_succeeds_in_some_history_and_no_check_fails():
 
 
 @pytest.mark.long
-def test_as_many_histories_pass_as_there_is_time_for():
-    first = int(os.environ.get("OUTCRY_LONG_FIRST_SEED", LONG_FIRST_SEED))
-    report = search(range(first, first + 10**8), seconds=seconds_of_a_search())
+def test_a_search_finds_no_history_that_fails():
+    report = search(new_seeds(1, LONG_FIRST_SEED))
     assert not report.findings, "\n".join(finding.line for finding in report.findings)
     assert report.blocks > 0
 

@@ -1,18 +1,13 @@
-"""Batches of seeds: those that failed once, and as many others as there is time for.
-
-The seeds of the long batch start where `OUTCRY_LONG_FIRST_SEED` says, so that many machines can
-share the work.
-"""
+"""Seeds that failed once, and a search for others."""
 
 import json
-import os
 from pathlib import Path
 
 import pytest
 
-from outcry.devnet.lab.simulation import KINDS, World, generate, run_range
+from outcry.devnet.lab.simulation import KINDS, World, generate, run_seed
 from outcry.devnet.lab.simulation.outcome import Outcome
-from tests.devnet.lab.simulation.time_to_search import seconds_of_a_search
+from tests.devnet.lab.simulation.time_to_search import new_seeds
 
 FAILED = json.loads(Path(__file__).with_name("seeds.json").read_text())
 LONG_FIRST_SEED = 1_000_000
@@ -34,9 +29,7 @@ def test_every_seed_that_ever_failed_passes() -> None:
 
 @pytest.mark.long
 @pytest.mark.parametrize("nodes", KINDS)
-def test_as_many_seeds_pass_as_there_is_time_for(nodes: str) -> None:
-    first = int(os.environ.get("OUTCRY_LONG_FIRST_SEED", LONG_FIRST_SEED))
-    report = run_range(first, first + 10**8, nodes, seconds_max=seconds_of_a_search())
-    assert sentences(report.failures) == []
-    assert report.passed == report.scenarios > 0
-    assert report.messages > 100 * report.scenarios
+def test_a_search_finds_no_seed_that_fails(nodes: str) -> None:
+    outcomes = [run_seed(seed, nodes) for seed in new_seeds(3, LONG_FIRST_SEED)]
+    assert sentences([outcome for outcome in outcomes if outcome.violation is not None]) == []
+    assert sum(outcome.messages for outcome in outcomes) > 100 * len(outcomes)

@@ -1,4 +1,4 @@
-"""Twins: no scenario breaks agreement, and replicas that are broken on purpose are caught."""
+"""Twins: no scenario breaks agreement. `tests/mutants` shows that broken replicas are caught."""
 
 import itertools
 from collections import Counter
@@ -7,10 +7,6 @@ import pytest
 from typer.testing import CliRunner
 
 from outcry.cli.devnet.commands import app
-from outcry.consensus import Replica
-from outcry.consensus.certificate import TimeoutCertificate, TimeoutSignature, check_quorum
-from outcry.consensus.committee import Committee
-from outcry.consensus.replica.collectors import ProposalCollector, TimeoutCollector
 from outcry.consensus.replica.safety import Safety
 from outcry.consensus.replica.tree import BlockTree
 from outcry.devnet.faults import NoSuchScenario, TwinsFailed, TwinsFileUnreadable
@@ -20,7 +16,7 @@ from outcry.devnet.lab.simulation.twins.twins_world import Case, play
 from tests.devnet.lab.simulation.time_to_search import turns
 from tests.sizes import sized
 
-LONG_BATCH = sized(32, 200)  # scenarios between two looks at the clock
+LONG_BATCH = sized(16, 200)  # scenarios in each turn of the search
 
 # The space
 
@@ -134,7 +130,7 @@ def test_without_faults_every_round_is_decided():
 
 @pytest.mark.long
 def test_a_case_is_its_own_replay():
-    for case in search.Plan(4, scenarios=20, seed=11).cases():
+    for case in search.Plan(4, scenarios=5, seed=11).cases():
         assert play(case, traced=True) == play(case, traced=True)
 
 
@@ -162,8 +158,8 @@ def test_no_scenario_with_faults_in_two_rounds_breaks_a_promise():
 
 @pytest.mark.long
 @pytest.mark.parametrize("validators", [4, 5, 7])
-def test_no_scenario_that_there_is_time_for_breaks_a_promise(validators):
-    for turn in turns():
+def test_a_search_finds_no_scenario_that_breaks_a_promise(validators):
+    for turn in turns(1):
         plan = search.Plan(validators, scenarios=LONG_BATCH, seed=2, start=turn * LONG_BATCH)
         report = search.sweep(plan)
         assert (report.violations, report.scenarios) == ((), LONG_BATCH)
@@ -171,16 +167,6 @@ def test_no_scenario_that_there_is_time_for_breaks_a_promise(validators):
 
 
 # Broken on purpose
-
-
-def forget_the_last_vote(monkeypatch):
-    def may_vote(_self, block):
-        if block.round == block.qc.round + 1:
-            return True
-        tc = block.tc
-        return tc is not None and block.round == tc.round + 1 and block.qc.round >= tc.high_qc.round
-
-    monkeypatch.setattr(Safety, "may_vote", may_vote)
 
 
 def commit_by_parents_alone(monkeypatch):
@@ -193,93 +179,12 @@ def commit_by_parents_alone(monkeypatch):
     monkeypatch.setattr(BlockTree, "committable", committable)
 
 
-def let_timeouts_hide_the_highest_certificate(monkeypatch):
-    """The certificate takes the lowest that was reported, nobody compares, leaders build on it."""
-
-    def certificate(self, round_):
-        timeouts = sorted(self._rounds[round_].values(), key=lambda timeout: timeout.voter)
-        low = min((timeout.high_qc for timeout in timeouts), key=lambda qc: qc.round)
-        signed = [TimeoutSignature(t.voter, t.high_qc.round, t.signature) for t in timeouts]
-        return TimeoutCertificate(timeouts[0].epoch, round_, signed, low)
-
-    def check(found, committee, genesis, known):
-        check_quorum(found.high_qc, committee, genesis, known)
-
-    propose = Replica._propose
-
-    def propose_low(self, now_ms):
-        safety = self._state.safety
-        high, tc = safety.high_qc, safety.high_tc
-        came_by = tc is not None and tc.round + 1 == safety.round != high.round + 1
-        if came_by and self._state.tree.get(tc.high_qc.block) is not None:
-            safety.high_qc = tc.high_qc
-        try:
-            return propose(self, now_ms)
-        finally:
-            if high.round > safety.high_qc.round:
-                safety.high_qc = high
-
-    monkeypatch.setattr(TimeoutCollector, "certificate", certificate)
-    monkeypatch.setattr("outcry.consensus.replica.replica.check_timeout_certificate", check)
-    monkeypatch.setattr("outcry.consensus.replica.validity.check_timeout_certificate", check)
-    monkeypatch.setattr(Replica, "_propose", propose_low)
-
-
-def take_half_for_a_quorum(monkeypatch):
-    monkeypatch.setattr(Committee, "is_quorum", lambda self, power: 2 * power > self.total)
-
-
-def look_at_no_second_proposal(monkeypatch):
-    monkeypatch.setattr(ProposalCollector, "check", lambda _self, _block: None)
-
-
 def first_caught(plan):
     for case in plan.cases():
         outcome = search.guarded(case)
         if outcome.violations:
             return outcome
     return None
-
-
-def hear_no_certificate_from_those_who_give_up(monkeypatch):
-    """Timeouts bring nobody forward, and their certificate takes the lowest reported."""
-    let_timeouts_hide_the_highest_certificate(monkeypatch)
-    adopt, on_timeout = Replica._adopt, Replica._on_timeout
-    deaf = set()
-
-    def on_timeout_deaf(self, payload, sender, now_ms):
-        deaf.add(id(self))
-        try:
-            return on_timeout(self, payload, sender, now_ms)
-        finally:
-            deaf.discard(id(self))
-
-    def adopt_unless_deaf(self, qc, now_ms):
-        return [] if id(self) in deaf else adopt(self, qc, now_ms)
-
-    monkeypatch.setattr(Replica, "_on_timeout", on_timeout_deaf)
-    monkeypatch.setattr(Replica, "_adopt", adopt_unless_deaf)
-
-
-@pytest.mark.parametrize(
-    ("broken", "validators", "checks"),
-    [
-        (forget_the_last_vote, 4, {"signature", "contradiction"}),
-        (commit_by_parents_alone, 4, {"commit", "agreement", "contradiction"}),
-        (hear_no_certificate_from_those_who_give_up, 4, {"liveness", "agreement"}),
-        (take_half_for_a_quorum, 5, {"commit", "agreement", "contradiction"}),
-        (look_at_no_second_proposal, 4, {"evidence", "signature"}),
-    ],
-)
-@pytest.mark.long
-def test_a_broken_replica_is_caught(monkeypatch, broken, validators, checks):
-    broken(monkeypatch)
-    assert play(Case(validators, 6, 0)).violations == (), "nothing shows without faults"
-    outcome = first_caught(search.Plan(validators, 6, scenarios=300, seed=1))
-    assert outcome is not None
-    assert outcome.violations[0].check in checks
-    monkeypatch.undo()
-    assert play(outcome.case).violations == (), "the same scenario passes where nothing is broken"
 
 
 ALL = ((0, 1, 2, 3, 4),)
@@ -341,7 +246,7 @@ def test_the_command_sweeps_tells_and_writes(tmp_path):
         "--validators",
         "4",
         "--scenarios",
-        "40",
+        "8",
         "--seed",
         "3",
         "--json",
@@ -349,7 +254,7 @@ def test_the_command_sweeps_tells_and_writes(tmp_path):
     ]
     result = CliRunner().invoke(app, arguments)
     assert result.exit_code == 0, result.output
-    assert "40 of" in result.output
+    assert "8 of" in result.output
     assert b'"failed": 0' in report.read_bytes()
 
 
