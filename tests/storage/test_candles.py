@@ -3,7 +3,7 @@
 from itertools import count, groupby, pairwise
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.primitives.ipfs.cid import cid_of
@@ -85,7 +85,6 @@ def shared(request, tmp_path_factory):
     opened.close()
 
 
-@settings(max_examples=40, deadline=None)
 @given(flow=FLOW, window=st.tuples(st.integers(0, 3 * DAY_MS), st.integers(0, 30 * DAY_MS)))
 def test_candles_of_every_length_are_those_of_all_trades(shared, flow, window):
     index, market = shared[0], next(shared[1])
@@ -107,7 +106,6 @@ def test_candles_of_every_length_are_those_of_all_trades(shared, flow, window):
     assert index.price_before(market, first) == (before[-1] if before else None)
 
 
-@settings(max_examples=40, deadline=None)
 @given(flow=FLOW, later_ms=st.integers(0, 2 * DAY_MS))
 def test_the_last_day_is_that_of_all_trades_to_the_minute(shared, flow, later_ms):
     index, market = shared[0], next(shared[1])
@@ -159,7 +157,6 @@ def test_the_end_of_time_is_no_fault(index):
     assert index.candles(0, "1d", INTEGER_MAX, INTEGER_MAX, 1_000) == []
 
 
-@settings(max_examples=40, deadline=None)
 @given(FLOW, st.sampled_from(list(INTERVALS_MS)), st.integers(1, 8), st.data())
 def test_the_newest_candles_are_found_however_old_they_are(shared, flow, interval, limit, data):
     index, markets = shared
@@ -178,7 +175,6 @@ def test_a_week_begins_on_monday():
     assert interval_start(monday, week) == interval_start(monday + week - 1, week) == monday
 
 
-@settings(max_examples=40, deadline=None)
 @given(FLOW, st.sampled_from(list(INTERVALS_MS)), st.integers(1, 8), st.data())
 def test_gapless_candles_repeat_the_last_close(shared, flow, interval, limit, data):
     index, market, length = shared[0], next(shared[1]), INTERVALS_MS[interval]

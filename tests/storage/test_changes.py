@@ -6,6 +6,7 @@ import pytest
 
 from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.storage import Index, _steps
+from tests.sizes import sized
 from tests.storage.crashes import every_crash
 
 KEEPER = "12D3KooWsomebody"
@@ -92,7 +93,7 @@ def test_a_beginning_that_was_cut_short_is_made_again(tmp_path, network, monkeyp
     index.close()
 
 
-@pytest.mark.parametrize("seed", range(8))
+@pytest.mark.parametrize("seed", range(sized(3, 8)))
 @pytest.mark.exhaustive
 def test_the_copy_is_right_after_any_history(tmp_path, network, seed):
     rng = random.Random(seed)
@@ -149,9 +150,7 @@ def test_death_at_any_point_leaves_nothing_out(tmp_path, network):
         index.changes.forget()
         index.close()
 
-    n = every_crash(work, 29, check)
-    print("N", n)
-    assert n > 20
+    assert every_crash(work, 29, check) > 20
 
 
 def test_what_is_put_off_comes_again_after_all_others(index):

@@ -1,7 +1,10 @@
 """Names keep graphs, drafts keep what is being written, and the rest goes when space is freed."""
 
-import threading
-import time
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from itertools import count
+from threading import get_ident
+from types import SimpleNamespace
 
 import apsw
 import pytest
@@ -12,6 +15,7 @@ from outcry.primitives.ipfs.dagcbor import Link
 from outcry.storage import Freed, Index, Pin, QueryInvalid, _steps
 from outcry.storage.faults import BlockDamaged, BlockMissing, DagInvalid, PinsFull, PinUnknown
 from tests.storage.crashes import every_crash
+from tests.waiting import WAIT_S
 
 LEAVES = [(cid_of(data, RAW), data) for data in (b"%d" % number for number in range(600))]
 
@@ -146,28 +150,28 @@ def test_an_interrupted_collection_never_mistakes_a_new_draft_for_an_old_one(ind
         assert index.blocks.statistics().blocks == 3
 
 
-@pytest.mark.long
-@pytest.mark.realtime
-def test_blocks_are_recorded_and_imported_while_space_is_freed(index, record_of):
-    """Threads do all three at once; nobody waits for a whole collection."""
-    garbage = [(cid_of(data, RAW), data) for data in (b"g%d" % n for n in range(20_000))]
+def test_blocks_are_recorded_and_imported_while_space_is_freed(index, record_of, monkeypatch):
+    """Threads do all three at once. A pause between two steps lasts until a block is recorded."""
+    garbage = [(cid_of(data, RAW), data) for data in (b"g%d" % n for n in range(2_000))]
     index.blocks.put_many(garbage)
-    freed: list[Freed] = []
-    collector = threading.Thread(target=lambda: freed.extend(index.pins.collect()))
-    importer = threading.Thread(target=lambda: imported(index))
-    collector.start()
-    importer.start()
-    height, slowest_s = 0, 0.0
-    while collector.is_alive() or importer.is_alive():
-        begun = time.monotonic()
-        index.record_block(record_of(height))
-        slowest_s = max(slowest_s, time.monotonic() - begun)
-        height += 1
-    assert len(freed) > 5
-    assert height > 5
-    assert slowest_s < 1
+    heights, recorded_in_pauses = count(), Counter()
+
+    def record():
+        index.record_block(record_of(next(heights)))
+
+    def pause(_seconds):
+        recorder.submit(record).result(WAIT_S)
+        recorded_in_pauses[get_ident()] += 1
+
+    clock = count(step=_steps.STEP_MS_MAX / 1_000 / 400)  # a step ends after 400 readings
+    monkeypatch.setattr(_steps, "time", SimpleNamespace(monotonic=clock.__next__, sleep=pause))
+    with ThreadPoolExecutor(1) as recorder, ThreadPoolExecutor(1) as importer:
+        importing = importer.submit(imported, index)
+        freed = list(index.pins.collect())
+        importing.result()
+    assert recorded_in_pauses[get_ident()] == len(freed) - 1 > 5
     assert sum(freed, Freed()).blocks == len(garbage)
-    assert index.blocks.statistics().blocks == 601 + 2 * height
+    assert index.blocks.statistics().blocks == 601 + 2 * recorded_in_pauses.total()
 
 
 @pytest.mark.process

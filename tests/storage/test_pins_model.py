@@ -2,10 +2,11 @@
 
 import pytest
 
+from tests.sizes import sized
 from tests.storage.keeping import ONE_AFTER_THE_OTHER, keep
 
 
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", range(sized(2, 6)))
 @pytest.mark.exhaustive
 def test_exactly_what_somebody_wants_is_kept(tmp_path, seed):
     keep(tmp_path / "index.db", seed)

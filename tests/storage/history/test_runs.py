@@ -20,6 +20,7 @@ from outcry.storage import (
 from outcry.storage.faults import StorageUnusable
 from outcry.storage.history import _runs, pruning, store
 from outcry.storage.segments import files
+from tests.sizes import sized
 from tests.storage.chain_writer import NETWORK, account
 
 PATH = Path("/index.db")
@@ -96,9 +97,8 @@ def work(index, random, record):
         list(islice(index.prune(below, restartable_at=below), random.randrange(40)))
 
 
-@pytest.mark.parametrize(
-    "seed", [0, *(pytest.param(n, marks=pytest.mark.long) for n in range(1, 8))]
-)
+@pytest.mark.parametrize("seed", range(sized(2, 8)))
+@pytest.mark.exhaustive
 def test_searches_agree_with_a_scan_and_pruning_leaves_no_entry_behind(seed):
     random, levels = Random(seed), set()
     with Index.open(PATH, NETWORK, medium=Disk(random)) as index:
@@ -115,7 +115,7 @@ def test_searches_agree_with_a_scan_and_pruning_leaves_no_entry_behind(seed):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", [0, 1, 2, 3])
+@pytest.mark.parametrize("seed", range(sized(2, 4)))
 def test_power_cuts_in_segments_merges_and_pruning_lose_nothing(seed):
     random = Random(seed)
     disk, chain, told = Disk(random), list(islice(records(random), 60)), 0
