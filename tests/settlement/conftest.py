@@ -24,6 +24,7 @@ from web3.types import RPCEndpoint
 from outcry.devnet.processes import reserve_port
 from outcry.primitives import bls
 from outcry.primitives.evm import anchors
+from outcry.primitives.evm.gas import EXECUTION_GAS_MAX
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Deployer, Deployment, RollupStatement, TokenPlan, artifacts, dev_key
 from outcry.settlement.artifacts import Artifact
@@ -240,10 +241,11 @@ class Bench:
         return reason_of(caught.value)
 
     def send(self, name: str, *arguments: Any, contract: Any = None, wei: int = 0) -> Receipt:
-        """A transaction, mined."""
+        """A transaction, mined. An estimate of its gas would execute it twice more."""
         chosen = contract or self.vault
         data = bytes(HexBytes(chosen.encode_abi(name, list(arguments))))
-        return self.mined(self.sender.submit(bytes.fromhex(chosen.address[2:]), data, wei))
+        to = bytes.fromhex(chosen.address[2:])
+        return self.mined(self.sender.submit(to, data, wei, EXECUTION_GAS_MAX))
 
     def mined(self, sent: Sent) -> Receipt:
         """The receipt, for which some chains take a moment."""

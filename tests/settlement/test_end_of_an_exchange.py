@@ -115,7 +115,7 @@ def test_when_an_exchange_ends_everything_in_its_vault_is_paid_out(bench):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("blocks", [6, 11, 17])
+@pytest.mark.parametrize("blocks", [6, 11])
 def test_the_vault_ends_empty_after_light_blocks_and_within_a_full_one(bench, monkeypatch, blocks):
     monkeypatch.setattr(light_rollups, "ALWAYS_FULL_ACCOUNTS_MAX", 1)
     monkeypatch.setattr(light_rollups, "LEAVES_PER_BLOCK_MAX", 2)

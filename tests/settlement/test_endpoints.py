@@ -223,23 +223,19 @@ async def test_a_chain_that_is_not_there_has_got_nothing(free_port, evm, open_ch
     poor.close()
 
 
-@pytest.mark.parametrize(
-    "manners",
-    [
+@pytest.mark.long
+async def test_the_inbox_is_read_through_every_limit_of_logs(served, open_chain, bench):
+    for units in range(1, 7):
+        bench.send("deposit", 0, units, bench.vault.address)
+    for manners in (
         FewLogs(blocks=2, status=400, code=-32600),
         FewLogs(blocks=2, status=413, code=-32614),
         FewLogs(logs=1),
         Overloaded("eth_getLogs"),
-    ],
-    ids=["400", "413", "logs", "503"],
-)
-@pytest.mark.long
-async def test_the_inbox_is_read_through_every_limit_of_logs(served, open_chain, bench, manners):
-    for units in range(1, 7):
-        bench.send("deposit", 0, units, bench.vault.address)
-    chain = open_chain(served(manners), deployment=bench.deployment)
-    view = await chain.entries_view(0, 10)
-    assert [entry.units for entry in view.entries] == [1, 2, 3, 4, 5, 6]
+    ):
+        chain = open_chain(served(manners), deployment=bench.deployment)
+        view = await chain.entries_view(0, 10)
+        assert [entry.units for entry in view.entries] == [1, 2, 3, 4, 5, 6]
 
 
 async def test_a_key_in_an_address_is_told_to_nobody(evm, served, shared, open_chain, caplog):

@@ -1,6 +1,7 @@
 """All balances come out of the chain alone, and nothing that an endpoint makes up passes."""
 
 import json
+from operator import itemgetter
 from unittest.mock import patch
 
 import pytest
@@ -100,21 +101,19 @@ def twisted(make_relay, change):
     return relay.url
 
 
-@pytest.mark.parametrize(
-    "change",
-    [lambda logs: logs[1:], lambda logs: logs[:-1], lambda logs: logs[::-1], lambda _: []],
-    ids=["without the first", "without the last", "in another order", "none"],
-)
 @pytest.mark.long
-def test_logs_that_an_endpoint_leaves_out_are_missed(books, make_relay, change):
+def test_logs_that_an_endpoint_leaves_out_are_missed(books, make_relay):
     account = checksum_address(ALICE)
     books.bench.send("deposit", 0, 5, account)
     books.commit({0: (ALICE, (5, 0))})
     books.bench.send("deposit", 0, 5, account)
     books.commit({0: (ALICE, (10, 0))})
     books.bench.send("deposit", 0, 5, account)
-    with pytest.raises(ChainContradiction):
-        read(books, url=twisted(make_relay, change))
+    without_first, without_last = slice(1, None), slice(-1)
+    backwards, nothing = slice(None, None, -1), slice(0)
+    for part in without_first, without_last, backwards, nothing:
+        with pytest.raises(ChainContradiction):
+            read(books, url=twisted(make_relay, itemgetter(part)))
 
 
 @pytest.mark.parametrize("how", ["with an error", "with a status", "with a flood"])

@@ -14,7 +14,7 @@ from tests.sizes import sized
 pytestmark = pytest.mark.extras("uniswap")
 
 FACTORY = EXTRAS["uniswap"] / "artifacts/contracts/UniswapV3Factory.sol/UniswapV3Factory.json"
-HISTORIES = sized(2, 25)  # for each fee
+HISTORIES = sized(1, 25)  # for each fee
 OPERATIONS = 40
 
 

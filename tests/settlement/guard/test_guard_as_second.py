@@ -51,7 +51,7 @@ def borrowed(test):
         test(**fixtures)
 
     marks = getattr(test, "pytestmark", [])
-    twin.pytestmark = [mark for mark in marks if mark.name not in ("essential", "exhaustive")]
+    twin.pytestmark = [mark for mark in marks if mark.name != "exhaustive"]
     return twin
 
 

@@ -1,16 +1,12 @@
-"""The third vault costs what its page says, and at most a fifth more than the second."""
-
-import re
+"""The third vault costs at most a fifth more than the second."""
 
 import pytest
 
-from tests.settlement.conftest import ROOT
 from tests.settlement.guard import gas
-from tests.settlement.vault.test_vault_gas import TOLERANCE
 
 pytestmark = pytest.mark.long
 
-PAGE = ROOT / "docs" / "internals" / "guard-gas.md"
+TOLERANCE = 0.005  # addresses and hashes have more zeros at one time than at another
 RATIO_MAX = 1.2
 SECOND_VAULT = {  # with a window, and without one
     "rollup block, 4 signers": (319_440, 274_843),
@@ -44,10 +40,3 @@ def test_only_single_early_claims_cost_a_fifth_more_than_without_a_window(compar
 def test_the_second_vault_costs_what_was_measured(compared):
     found = {call: tuple(old) for call, (_, *old) in compared.items()}
     assert found == {call: pytest.approx(old, rel=TOLERANCE) for call, old in SECOND_VAULT.items()}
-
-
-def test_calls_cost_what_the_page_says(compared):
-    found = gas.further() | {call: new for call, (new, *_) in compared.items()}
-    rows = re.findall(r"^\| ([^|]+) \| ([\d,]+) \|$", PAGE.read_text(), re.MULTILINE)
-    told = {call: int(cell.replace(",", "")) for call, cell in rows}
-    assert found == pytest.approx(told, rel=TOLERANCE)

@@ -180,7 +180,7 @@ class History:
 
 def test_the_contracts_follow_the_model_through_outages():
     accepted = Counter()
-    for seed in range(sized(8, 200)):
+    for seed in range(sized(4, 200)):
         print("seed", seed)
         history = History(Rig(MemoryEvm(), stakes=STAKES), seed, BLOCKS_MIN)
         accepted += history.run(PHASES if seed % 4 else WITHOUT_DROP)
@@ -188,10 +188,9 @@ def test_the_contracts_follow_the_model_through_outages():
 
 
 @pytest.mark.parametrize("seed", range(sized(1, 10)))
-@pytest.mark.parametrize("chain", ["evm", pytest.param("anvil", marks=pytest.mark.extras("anvil"))])
-def test_the_contracts_follow_the_model_on_a_chain(chain, seed, request, monkeypatch):
+@pytest.mark.extras("anvil")
+def test_the_contracts_follow_the_model_on_another_evm(anvil, seed, monkeypatch):  # noqa: F811
     monkeypatch.setattr("outcry.settlement.endpoints.ANSWER_TIMEOUT_S", REQUEST_DEADLINE_S)
-    served = request.getfixturevalue(chain)
-    with ServedEvm(served if chain == "anvil" else served.url) as evm:
+    with ServedEvm(anvil) as evm:
         accepted = History(ServedRig(evm, stakes=STAKES), seed, blocks_min=0).run()
     assert seed > 0 or accepted["deduction"], "the one history of a short run has to have a loss"

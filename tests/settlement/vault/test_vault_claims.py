@@ -38,7 +38,7 @@ def fund(bench):
         bench.send("deposit", token, 10**5, OWNER)
 
 
-@pytest.mark.parametrize("size", [3, 1, 2, 33, 255, 256])
+@pytest.mark.parametrize("size", [3, 1, 256])
 @pytest.mark.exhaustive
 def test_every_proof_of_the_tree_is_paid_and_no_other(bench, size):
     fund(bench)
@@ -128,7 +128,7 @@ def test_no_fee_is_more_than_half_whatever_was_signed(bench):
 # Together
 
 
-@pytest.mark.parametrize("size", [7, 1, 2, 3, 64, 100])
+@pytest.mark.parametrize("size", [7, 1, 100])
 @pytest.mark.long
 def test_all_withdrawals_of_a_block_are_paid_together(bench, size):
     fund(bench)

@@ -97,35 +97,22 @@ def test_a_deposit_that_only_a_disputed_one_consumed_comes_back(bench):
     assert bench.refusal("refund", 0, checksum_address(ALICE), 0, 100) == "already paid"
 
 
-@pytest.mark.parametrize(
-    ("change", "reason"),
-    [
-        ("the same one", "the same"),
-        ("too few signatures", "too little power"),
-        ("another state before", "not committed"),
-        ("another content there", "not committed"),
-        ("other signers", "wrong signers"),
-        ("too late", "final"),
-    ],
-)
-@pytest.mark.exhaustive
-def test_a_dispute_needs_two_signed_contents_in_time(bench, change, reason):
+def test_a_dispute_needs_two_signed_contents_in_time(bench):
     true = bench.statement()
     before, forged, _ = steal(bench)
-    arguments = dispute(bench, before, forged, true)
-    if change == "the same one":
-        arguments = dispute(bench, before, forged, forged)
-    elif change == "too few signatures":
-        arguments = dispute(bench, before, forged, true, absent=(0, 1))
-    elif change == "another state before":
-        arguments[0] = (*before[:4], before[4] + 1, *before[5:])
-    elif change == "another content there":
-        arguments[1] = anchors.keccak(b"another")
-    elif change == "other signers":
-        arguments[3] = anchors.signers_table(bench.signers[::-1])
-    else:
-        bench.advance(WINDOW_S)
-    assert bench.refusal("dispute", *arguments) == reason
+    valid = dispute(bench, before, forged, true)
+
+    def refusal_with(place, value):
+        return bench.refusal("dispute", *valid[:place], value, *valid[place + 1 :])
+
+    assert bench.refusal("dispute", *dispute(bench, before, forged, forged)) == "the same"
+    by_half = dispute(bench, before, forged, true, absent=(0, 1))
+    assert bench.refusal("dispute", *by_half) == "too little power"
+    assert refusal_with(0, (*before[:4], before[4] + 1, *before[5:])) == "not committed"
+    assert refusal_with(1, anchors.keccak(b"another content")) == "not committed"
+    assert refusal_with(3, anchors.signers_table(bench.signers[::-1])) == "wrong signers"
+    bench.advance(WINDOW_S)
+    assert bench.refusal("dispute", *valid) == "final"
 
 
 @pytest.mark.long

@@ -9,6 +9,7 @@ ACCOUNT = b"\x11" * 20
 OWNER = checksum_address(ACCOUNT)
 COIN = checksum_address(bytes(20))
 FEE, REFUSES, CALLS_DEPOSIT, CALLS_CLAIM, LIES, TAKES_MORE = range(1, 7)
+REASONS = {REFUSES: "transfer refused", LIES: "amount differs", CALLS_DEPOSIT: "", CALLS_CLAIM: ""}
 
 
 @pytest.fixture
@@ -58,38 +59,19 @@ def test_a_token_that_returns_nothing_is_served(bench, odd):
     assert token.functions.balanceOf(OWNER).call() == 5
 
 
-@pytest.mark.parametrize(
-    ("mode", "reason"),
-    [
-        (FEE, "amount differs"),
-        (REFUSES, "transfer refused"),
-        (LIES, "amount differs"),
-        (CALLS_DEPOSIT, ""),
-        (CALLS_CLAIM, ""),
-    ],
-)
-@pytest.mark.exhaustive
-def test_a_crooked_deposit_is_refused(bench, crooked, mode, reason):
-    bench.send("behave", mode, contract=crooked)
-    assert bench.refusal("deposit", 0, 5, OWNER) == reason
+def test_a_crooked_deposit_is_refused(bench, crooked):
+    for mode, reason in (REASONS | {FEE: "amount differs"}).items():
+        bench.send("behave", mode, contract=crooked)
+        assert bench.refusal("deposit", 0, 5, OWNER) == reason, mode
     assert bench.ask("entry_count") == 1
 
 
-@pytest.mark.parametrize(
-    ("mode", "reason"),
-    [
-        (TAKES_MORE, "amount differs"),
-        (REFUSES, "transfer refused"),
-        (LIES, "amount differs"),
-        (CALLS_DEPOSIT, ""),
-        (CALLS_CLAIM, ""),
-    ],
-)
-@pytest.mark.exhaustive
-def test_a_crooked_payment_is_undone_and_may_be_repeated(bench, crooked, mode, reason):
+@pytest.mark.long
+def test_a_crooked_payment_is_undone_and_may_be_repeated(bench, crooked):
     claim = (1, 0, OWNER, 0, 5, 0, [])
-    bench.send("behave", mode, contract=crooked)
-    assert bench.refusal("claim", *claim) == reason
+    for mode, reason in (REASONS | {TAKES_MORE: "amount differs"}).items():
+        bench.send("behave", mode, contract=crooked)
+        assert bench.refusal("claim", *claim) == reason, mode
     bench.send("behave", 0, contract=crooked)
     assert bench.ask("is_claimed", 1, 0) is False
     bench.send("claim", *claim)
