@@ -2,7 +2,7 @@
 
 import msgspec
 import pytest
-from hypothesis import given, settings
+from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.exchange import BlockInput, Exchange, Refused, Withdrawal
@@ -229,7 +229,6 @@ def play(history, **genesis) -> World:
 
 
 @given(histories, st.sampled_from(RULES))
-@settings(max_examples=60)
 @pytest.mark.long
 def test_the_same_blocks_give_the_same_roots_and_events(history, rules):
     markets = [Market("BASE-QUOTE", 0, 1, 10, 2, 1_000, 2_000, rules)]
@@ -242,7 +241,6 @@ def test_the_same_blocks_give_the_same_roots_and_events(history, rules):
 
 
 @given(histories, st.data())
-@settings(max_examples=50)
 @pytest.mark.long
 def test_any_other_input_gives_another_root(history, data):
     world = play(history)

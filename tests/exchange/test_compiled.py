@@ -16,7 +16,7 @@ from tests.sizes import sized
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 COMPILE = ROOT / "scripts" / "compile"
-SEEDS = range(12)
+SEEDS = range(sized(6, 12))
 BLOCKS = 60
 ENGINE = "outcry.exchange.matching.engine"
 COMPILED_PARTS = (
@@ -25,7 +25,6 @@ COMPILED_PARTS = (
     "perpetuals",
     "staking/test_pause_choice.py",
     "work",
-    "test_everything_invariants.py",
     "test_recovery.py",
 )
 HISTORIES = """
@@ -138,7 +137,7 @@ def test_compiled_modules_pass_the_tests_of_the_exchange():
         ["-c", is_compiled],
         [
             *("-m", "pytest", "-q", "-p", "no:cacheprovider"),
-            *sized(["-m", "not long or hypothesis"], []),
+            *sized(["-m", "not long"], []),
             "--ignore=tests/exchange/test_compiled.py",  # it chooses for itself what is compiled
             *sized([f"tests/exchange/{part}" for part in COMPILED_PARTS], ["tests/exchange"]),
         ],

@@ -1,7 +1,7 @@
 """Room that people lease with the validators: what it costs, how much there is, when it ends."""
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.exchange.envelope import Scope
@@ -23,7 +23,6 @@ def alice(world):
     return world.outsiders[0]
 
 
-@settings(max_examples=25, deadline=None)
 @given(st.integers(0, 2**64 - 1))
 @pytest.mark.long
 def test_whatever_people_lease_the_invariants_hold(seed):

@@ -7,9 +7,10 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from tests.exchange.loans.history import play
+from tests.sizes import sized
 
 
-@settings(max_examples=4, deadline=None)
+@settings(max_examples=sized(2, 50))
 @given(st.integers(0, 2**64 - 1))
 @pytest.mark.long
 def test_money_is_conserved_and_only_weak_positions_lose_what_is_due(seed):

@@ -10,6 +10,7 @@ from outcry.features.listings.types import CloseMarket, MarketClosed, MarketOpen
 from tests.exchange.everything import MARKETS, STORAGE, TOKENS, UNTOLD, Everything
 from tests.exchange.staking.staking_world import VALIDATORS
 from tests.exchange.world import NETWORK, make_genesis
+from tests.sizes import sized
 
 BLOCKS = 80
 FIRST = MARKETS[:2]  # they trade two of three tokens for each other
@@ -41,7 +42,7 @@ def owned(account):
     return held
 
 
-@settings(max_examples=8, deadline=None)
+@settings(max_examples=sized(4, 50))
 @given(st.integers(0, 2**64 - 1))
 @pytest.mark.long
 def test_every_account_owns_what_events_say(seed):

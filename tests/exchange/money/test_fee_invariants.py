@@ -98,7 +98,6 @@ def test_everybody_gets_the_floor_of_what_he_earned(rules, brought, trades):
     assert paid == Counter({name: due // PPM for name, due in earned.items() if due >= PPM})
 
 
-@settings(max_examples=40)
 @given(rules(), trades)
 @pytest.mark.long
 def test_the_tier_sets_the_rate(rules, trades):
@@ -112,7 +111,6 @@ def test_the_tier_sets_the_rate(rules, trades):
         assert fill.taker_fee == base * takers[tiers[fill.taker_account]] // PPM
 
 
-@settings(max_examples=40)
 @given(volumes, trades)
 @pytest.mark.long
 def test_the_tier_is_that_of_thirty_days(steps, trades):
@@ -132,7 +130,6 @@ def test_the_tier_is_that_of_thirty_days(steps, trades):
         traded = [item for item in traded if item[0] > day - DAYS]
 
 
-@settings(max_examples=40)
 @given(rules(), st.tuples(traders, traders, traders), trades)
 @pytest.mark.long
 def test_no_unit_of_a_fee_is_lost(rules, brought, trades):

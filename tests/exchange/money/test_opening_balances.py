@@ -1,7 +1,7 @@
 """A block says what was held as its day began, of all that it is the first to change."""
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.exchange.money.conservation import DAY_MS
@@ -33,7 +33,6 @@ def held(world):
     }
 
 
-@settings(max_examples=60, deadline=None)
 @given(blocks=BLOCKS)
 @pytest.mark.long
 def test_the_first_change_of_a_day_tells_how_the_day_began(blocks):

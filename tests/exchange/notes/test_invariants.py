@@ -7,9 +7,10 @@ from hypothesis import strategies as st
 from outcry.features.notes.types.errors import DayLimitReached, NoteSpent, ProofWrong
 from outcry.primitives.notes.entries import NO_NOTES
 from tests.exchange.notes.history import play
+from tests.sizes import sized
 
 
-@settings(max_examples=8, deadline=None)
+@settings(max_examples=sized(3, 50))
 @given(st.integers(0, 2**64 - 1))
 @pytest.mark.long
 def test_money_in_notes_is_conserved_limited_and_published(seed):

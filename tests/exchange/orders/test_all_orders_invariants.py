@@ -18,14 +18,32 @@ from outcry.exchange.types.events import (
 from tests.exchange.matching.told_books import ToldBooks
 from tests.exchange.orders.all_orders import play
 from tests.exchange.world import World
+from tests.sizes import sized
 
 seeds = st.integers(0, 2**64 - 1)
 
 
+def check_groups_are_whole(world: World, result: BlockResult) -> None:
+    """What is asked for together is done whole or not at all."""
+    refused = {event.source for event in result.events if isinstance(event, Rejected)}
+    for item in world.blocks[-1].transactions:
+        if Together not in map(type, item.actions):
+            continue
+        wrong = Placed | Replaced | Resized if item.id in refused else ActionRejected
+        assert item.id not in [e.source for e in result.events if isinstance(e, wrong)]
+
+
+def check_band_loses_no_order(result: BlockResult) -> None:
+    """What waited is lost to offers beyond the band only if it asked for all at once or nothing."""
+    lost = [e for e in result.events if isinstance(e, Unplaced) and e.reason == "E281"]
+    assert {event.action.lifetime for event in lost} <= {Lifetime.FOK}
+
+
 @given(seeds)
-@settings(max_examples=25)
+@example(1_907_346_813_825)  # with a fill-or-kill that finds nobody within the band
+@settings(max_examples=sized(25, 500))
 @pytest.mark.long
-def test_the_best_price_and_then_the_oldest_order_trades_first(seed):
+def test_orders_trade_by_price_and_age_groups_are_whole_and_the_band_loses_none(seed):
     told: list[ToldBooks] = []
 
     def hear(world: World, result: BlockResult) -> None:
@@ -36,35 +54,8 @@ def test_the_best_price_and_then_the_oldest_order_trades_first(seed):
             books.hear(event)
         open_ = [order for account in exchange.accounts.by_index for order in account.open_orders()]
         assert {order.number: order.remaining for order in open_} == books.remaining
-
-    play(seed, hear)
-
-
-@given(seeds)
-@settings(max_examples=25)
-@pytest.mark.long
-def test_what_is_asked_for_together_is_done_whole_or_not_at_all(seed):
-    def hear(world: World, result: BlockResult) -> None:
-        refused = {event.source for event in result.events if isinstance(event, Rejected)}
-        for item in world.blocks[-1].transactions:
-            if Together not in map(type, item.actions):
-                continue
-            wrong = Placed | Replaced | Resized if item.id in refused else ActionRejected
-            assert item.id not in [e.source for e in result.events if isinstance(e, wrong)]
-
-    play(seed, hear)
-
-
-@given(seeds)
-@example(1_907_346_813_825)  # with a fill-or-kill that finds nobody within the band
-@settings(max_examples=25)
-@pytest.mark.long
-def test_what_waited_is_never_lost_because_offers_are_beyond_the_band(seed):
-    """Unless it asked for that: all at once, or not at all."""
-
-    def hear(_: World, result: BlockResult) -> None:
-        lost = [e for e in result.events if isinstance(e, Unplaced) and e.reason == "E281"]
-        assert {event.action.lifetime for event in lost} <= {Lifetime.FOK}
+        check_groups_are_whole(world, result)
+        check_band_loses_no_order(result)
 
     play(seed, hear)
 

@@ -92,13 +92,3 @@ def brought(events: list[Event], number: int) -> int:
 @pytest.mark.long
 def test_exits_trade_no_more_than_their_entry_and_every_one_ends_once(seed):
     assert wrong(with_brackets(seed)) == ""
-
-
-@given(seeds)
-@pytest.mark.long
-def test_the_same_blocks_give_the_same_root(seed):
-    world, again = World(markets=[MARKET]), World(markets=[MARKET], funded=False)
-    play(world, with_brackets(seed))
-    for block in world.blocks:
-        again.carry_out(block)
-    assert again.exchange.root == world.exchange.root

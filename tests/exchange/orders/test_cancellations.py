@@ -3,7 +3,7 @@
 from collections import Counter
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.exchange.envelope import Scope
@@ -123,7 +123,6 @@ batches = st.lists(st.tuples(st.booleans(), st.lists(steps, min_size=1, max_size
 
 
 @given(batches, batches)
-@settings(max_examples=60, deadline=None)
 @pytest.mark.long
 def test_nobody_trades_what_its_owner_cancels_and_each_action_is_answered_once(before, batch):
     world = World(markets=MARKETS)

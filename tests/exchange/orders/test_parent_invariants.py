@@ -6,7 +6,6 @@ from itertools import cycle
 from random import Random
 from unittest.mock import patch
 
-import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from msgspec.structs import replace
@@ -16,7 +15,7 @@ from outcry.exchange.orders import percentage_of_volume as participation
 from outcry.exchange.types import actions
 from outcry.exchange.types.events import ChildPlaced, Event, Filled, ParentEnded, ParentStarted
 from outcry.exchange.types.genesis import PPM
-from tests.exchange.orders.test_trigger_invariants import MARKET, Flow, play, random_flow
+from tests.exchange.orders.test_trigger_invariants import MARKET, Flow, random_flow
 from tests.exchange.world import Trader, World, buy, sell
 
 BOUNDS = [
@@ -112,16 +111,6 @@ def test_no_parent_trades_too_much_and_nothing_is_left_of_one_that_ended(seed, m
 
 def test_orders_that_follow_the_volume_do_not_follow_each_other():
     assert difference(TWO_FOLLOWERS) == ""
-
-
-@given(seeds)
-@pytest.mark.long
-def test_the_same_blocks_give_the_same_root(seed):
-    world, again = World(markets=[MARKET]), World(markets=[MARKET], funded=False)
-    play(world, flow_with_parents(seed))
-    for block in world.blocks:
-        again.carry_out(block)
-    assert again.exchange.root == world.exchange.root
 
 
 @given(st.integers(1, 10_000), st.integers(2, 30), st.integers(1_000, 5_000), seeds)

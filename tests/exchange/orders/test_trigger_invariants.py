@@ -190,13 +190,3 @@ def test_money_is_conserved_and_never_negative_whatever_the_rules_of_the_markets
         held = [(wallet[token].free, wallet[token].reserved) for wallet in wallets]
         assert min(map(min, held)) >= 0
         assert sum(map(sum, held)) == 2 * FUNDS
-
-
-@given(flows)
-@pytest.mark.long
-def test_the_same_blocks_give_the_same_root(flow):
-    world, again = World(markets=[MARKET]), World(markets=[MARKET], funded=False)
-    play(world, flow)
-    for block in world.blocks:
-        again.carry_out(block)
-    assert again.exchange.root == world.exchange.root

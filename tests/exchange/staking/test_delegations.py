@@ -36,6 +36,7 @@ from tests.exchange.staking.elected_world import (
 )
 from tests.exchange.staking.staking_world import VAULT
 from tests.exchange.world import BASE, DOMAIN, NETWORK, QUOTE, codes, observed, restored
+from tests.sizes import sized
 
 OPERATOR = FOUNDERS[0]
 REFUSED, TOO_SMALL = DelegationRefused.code, StakeTooSmall.code
@@ -220,7 +221,7 @@ def any_action(world, rng, operators):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", range(sized(2, 4)))
 def test_a_node_that_is_restored_at_any_block_agrees_and_all_units_come_back(seed, monkeypatch):
     monkeypatch.setattr(elections, "COUNT_UNITS_MAX", 150)
     monkeypatch.setattr(payouts, "PAYMENTS_WORK_MAX", 8)

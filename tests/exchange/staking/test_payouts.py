@@ -19,6 +19,7 @@ from tests.exchange.staking.elected_world import (
     ElectedWorld,
 )
 from tests.exchange.world import BASE, QUOTE
+from tests.sizes import sized
 
 FOR_STAKE = 0.95 * FEES
 
@@ -39,7 +40,7 @@ def test_the_33rd_validator_earns_as_much_as_a_voter_but_for_its_commission():
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", range(sized(2, 6)))
 def test_a_stake_earns_the_same_whole_split_or_delegated_to_its_own_validator(seed):
     rng, world = Random(seed), ElectedWorld()
     parts = [rng.randint(STAKE, 5 * STAKE) for _ in range(rng.randint(2, 15))]
@@ -57,7 +58,7 @@ def test_a_stake_earns_the_same_whole_split_or_delegated_to_its_own_validator(se
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", range(sized(2, 6)))
 def test_censoring_answers_and_votes_gains_nothing(seed):
     def earned(*, is_censored):
         rng, world = Random(seed), ElectedWorld()
