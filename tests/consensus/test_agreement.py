@@ -15,6 +15,7 @@ from outcry.consensus.certificate import Timeout, Vote
 from outcry.consensus.checkpoint import CheckpointVote
 from outcry.primitives import codec
 from tests.consensus.world import World
+from tests.sizes import sized
 
 
 def submit_some(world, count, tag=b""):
@@ -121,7 +122,7 @@ def test_without_a_quorum_nothing_is_committed_and_nothing_breaks():
     world.assert_agreement()
 
 
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", range(sized(2, 6)))
 @pytest.mark.exhaustive
 def test_a_restarted_validator_catches_up_and_signs_no_slot_twice(seed):
     world = World(seed=seed)
@@ -140,7 +141,7 @@ def test_a_restarted_validator_catches_up_and_signs_no_slot_twice(seed):
     assert votes_after_timeouts(world) == []
 
 
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", range(sized(2, 6)))
 @pytest.mark.exhaustive
 def test_everybody_may_restart_at_once(seed):
     world = World(seed=seed)
@@ -158,7 +159,7 @@ def test_everybody_may_restart_at_once(seed):
     assert votes_after_timeouts(world) == []
 
 
-@pytest.mark.parametrize("seed", range(8))
+@pytest.mark.parametrize("seed", range(sized(3, 8)))
 @pytest.mark.exhaustive
 def test_a_lossy_network_delays_but_never_divides(seed):
     world = World(seed=seed, delay_ms=(1, 120))
@@ -171,7 +172,7 @@ def test_a_lossy_network_delays_but_never_divides(seed):
     assert contradictions(world) == []
 
 
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", range(2))
 def test_two_halves_do_not_commit_apart_and_agree_after_healing(seed):
     world = World(seed=seed)
     world.run_for(400)

@@ -105,7 +105,7 @@ def distances_of_links(member):
 
 
 @pytest.mark.long
-def test_own_links_beyond_the_bound_are_not_made(monkeypatch):
+def test_after_a_long_halt_everybody_returns_whole_and_makes_no_link_beyond_the_bound(monkeypatch):
     world = halted(monkeypatch)
     black_out(world, lag=2)
     before = world.height()
@@ -113,14 +113,6 @@ def test_own_links_beyond_the_bound_are_not_made(monkeypatch):
     world.run_until(lambda: world.height() > before + 40)
     assert all(found), "each made links"
     assert max(map(max, found)) <= LINKS_MAX
-
-
-@pytest.mark.long
-def test_after_a_halt_as_long_as_the_bound_on_links_everybody_returns_whole(monkeypatch):
-    world = halted(monkeypatch)
-    black_out(world, lag=2)
-    before = world.height()
-    world.run_until(lambda: world.height() > before + 40)
     assert world.deaths == []
     assert_whole(world)
     assert contradictions(world) == []

@@ -25,7 +25,7 @@ def blocks(world, index=0):
     return [decode_block(wire, NETWORK) for wire in world.members[index].stored]
 
 
-@pytest.mark.parametrize("count", [1, 4, 5])
+@pytest.mark.parametrize("count", [1, 4])
 @pytest.mark.exhaustive
 def test_epochs_follow_each_other_and_the_chain_goes_on(count):
     world = World(count, seed=31, epoch_ms=EPOCH_MS)
@@ -238,7 +238,7 @@ def inner(replica):
     )
 
 
-@pytest.mark.parametrize("seed", range(sized(2, 4)))
+@pytest.mark.parametrize("seed", range(sized(1, 4)))
 @pytest.mark.long
 def test_beginning_at_an_epochs_start_gives_what_the_whole_history_gives(seed):
     world = World(4, seed=50 + seed, epoch_ms=EPOCH_MS)

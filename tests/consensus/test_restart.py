@@ -37,6 +37,7 @@ from tests.consensus.restarts import (
 from tests.consensus.sets import SetWorld, member_of
 from tests.consensus.test_restored import contradictions
 from tests.consensus.world import NETWORK, World
+from tests.sizes import sized
 
 
 @pytest.fixture
@@ -78,7 +79,7 @@ def changing(keys, epoch):
     return [member_of(keys, index, 100 + (epoch + index) % 7) for index in members]
 
 
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", range(sized(2, 4)))
 @pytest.mark.long
 def test_nothing_signed_in_lost_epochs_is_contradicted_where_it_could_be_slashed(seed):
     chance = random.Random(seed)

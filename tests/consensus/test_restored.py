@@ -35,7 +35,7 @@ def restore(world, index, copied):
     member.journal, member.stored, member.batches, member.envelopes = copied
 
 
-@pytest.mark.parametrize("seed", range(sized(6, 12)))
+@pytest.mark.parametrize("seed", range(sized(3, 12)))
 @pytest.mark.long
 def test_a_restored_backup_never_contradicts_what_was_signed_since(seed):
     chance = random.Random(seed)
@@ -100,7 +100,7 @@ def test_after_a_power_cut_all_go_on_at_once():
     assert contradictions(world) == []
 
 
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", range(sized(2, 4)))
 @pytest.mark.exhaustive
 def test_copies_of_one_instant_let_a_whole_network_go_on(seed):
     world = World(4, seed=seed, epoch_ms=60_000)

@@ -13,6 +13,7 @@ from outcry.consensus.timing import RIDE_MS_MAX
 from outcry.primitives import codec
 from tests.consensus.test_agreement import contradictions
 from tests.consensus.world import NETWORK, World
+from tests.sizes import sized
 
 ROUND_MS = 60  # at most, where messages take up to 8 ms and nothing is lost
 
@@ -129,7 +130,7 @@ def test_validators_that_are_short_of_time_say_less_and_execute_everything():
     assert len(slow.said) < len(quick.said) / 4
 
 
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", range(sized(2, 4)))
 @pytest.mark.exhaustive
 def test_validators_with_different_pauses_give_no_round_up(seed):
     dice = random.Random(seed)

@@ -158,7 +158,6 @@ def test_the_order_of_candidates_and_standings_does_not_matter(history, random):
 
 
 @given(st.integers(1, 20), st.data())
-@settings(max_examples=40)
 @pytest.mark.long
 def test_powers_settle_when_nothing_changes(founders, data):
     count = data.draw(st.integers(founders, 24))

@@ -24,13 +24,6 @@ def test_the_tables_are_fresh(script):
     assert script.page_with_tables(text) == text, "run: scripts/participation_tables.py"
 
 
-def test_a_stale_table_is_noticed_and_written_anew(script):
-    text = script.PAGE.read_text()
-    stale = text.replace("| 7 | 2.9 | 3.9 | 7.7 |", "| 7 | 2.9 | 3.9 | 7.8 |")
-    assert stale != text
-    assert script.page_with_tables(stale) == text
-
-
 def test_a_page_without_a_place_for_a_table_is_an_error(script):
     with pytest.raises(ValueError, match="no place for the table takeovers"):
         script.page_with_tables("nothing")

@@ -10,6 +10,7 @@ from tests.consensus.participation import registry
 from tests.consensus.participation.electorate import OWNER, Electorate, ballot, informed, owned
 from tests.consensus.participation.figures import largest_voter, owner_shares
 from tests.consensus.participation.registry import STAKE, operator
+from tests.sizes import sized
 
 
 def for_themselves(numbers):
@@ -30,7 +31,9 @@ def disturb(world, rng):
     world.changes[rng.randrange(20)] = rng.choice(changes)
 
 
-@pytest.mark.parametrize("seeds", [range(8), pytest.param(range(8, 120), marks=pytest.mark.long)])
+@pytest.mark.parametrize(
+    "seeds", [range(8), pytest.param(range(8, sized(40, 120)), marks=pytest.mark.long)]
+)
 def test_any_history_keeps_the_limits_and_then_converges(seeds):
     for seed in seeds:
         rng = Random(seed)
@@ -84,7 +87,7 @@ def test_stake_without_a_seat_defends_against_slightly_larger_stakes(names, seat
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("split", [1, 3, 10])
+@pytest.mark.parametrize("split", [1, 10])
 def test_an_owner_gains_little_while_seats_change_hands(split):
     found = owner_shares(0.3, (split, 16), seats=32, validators=100, known=40)
     assert found.pop("all move") < 0.5

@@ -1,5 +1,7 @@
 """The estimated cost of a third of the power agrees with what elections give."""
 
+from copy import deepcopy
+
 import pytest
 
 from outcry.consensus.participation.takeover import cheapest_third
@@ -19,18 +21,16 @@ HABITS = {
 @pytest.mark.long
 @pytest.mark.parametrize("habit", HABITS)
 def test_the_estimate_buys_a_third_and_no_split_of_less_does(habit):
-    def settled():
-        world = Electorate(min(16, len(HABITS[habit])), 16, HABITS[habit])
-        world.settle()
-        return world
+    settled = Electorate(min(16, len(HABITS[habit])), 16, HABITS[habit])
+    settled.settle()
 
     def share(stake, validators):
-        world, own = settled(), range(OWNER, OWNER + validators)
+        world, own = deepcopy(settled), range(OWNER, OWNER + validators)
         world.ballots = world.ballots | {one: ballot([one], stake // validators) for one in own}
         world.settle()
         return world.owner_share
 
-    stake, validators = cheapest_third(RULES, *settled().poll())
+    stake, validators = cheapest_third(RULES, *settled.poll())
     assert share(stake * 1_001 // 1_000, validators) > 1 / 3
     assert max(share(stake * 98 // 100, count) for count in range(1, 17)) < 1 / 3
 

@@ -14,7 +14,7 @@ from tests.consensus.sets import SetWorld, member_of
 from tests.consensus.world import NETWORK, World
 from tests.sizes import sized
 
-EPOCH_MS = 4_000
+EPOCH_MS = 2_000
 LATE_ROUNDS = 10
 REPORT_BLOCKS = 10
 
@@ -105,10 +105,11 @@ def test_the_witness_counts_what_a_plain_count_gives(seed):
 
 
 @pytest.mark.long
-def test_rounds_that_fail_are_chances_of_those_who_led_them():
+def test_rounds_that_fail_and_turns_that_are_passed_over_are_missed_by_their_leader():
+    """Who never proposes would otherwise be asked once an epoch, and earn like the others."""
     world = SetWorld(5, five, seed=4, epoch_ms=EPOCH_MS)
     world.drop = lambda a, _b, kind: a == 2 and kind == Kind.PROPOSAL
-    busy(world, 3)
+    busy(world, 5)
     chain = chain_of(world)
     _, found = witnessed(world, chain)
     for measured in found.values():
@@ -117,36 +118,19 @@ def test_rounds_that_fail_are_chances_of_those_who_led_them():
         assert all(tally.hits == tally.chances > 0 for p, tally in enumerate(by_place) if p != 2)
         blocks = [block for block in chain if block.epoch == measured.epoch]
         assert sum(tally.hits for tally in by_place) == len(blocks)
+        assert by_place[2].chances == pytest.approx(blocks[-1].round / 5, abs=1), "all its turns"
 
 
 @pytest.mark.long
-def test_turns_for_which_a_leader_is_passed_over_are_missed_too():
-    """Who never proposes would otherwise be asked once an epoch, and earn like the others."""
-    world = SetWorld(5, five, seed=4, epoch_ms=EPOCH_MS)
-    world.drop = lambda a, _b, kind: a == 2 and kind == Kind.PROPOSAL
-    busy(world, 5)
-    chain = chain_of(world)
-    _, found = witnessed(world, chain)
-    for measured in found.values():
-        rounds = max(block.round for block in chain if block.epoch == measured.epoch)
-        tally = measured.duties[bytes([3]) * 20]["propose"]
-        assert tally.hits == 0
-        assert tally.chances == pytest.approx(rounds / 5, abs=1), "its share of all turns"
-
-
-@pytest.mark.long
-def test_every_miss_is_named_by_its_block_and_round():
-    world = SetWorld(5, five, seed=5, epoch_ms=EPOCH_MS)
+def test_every_miss_is_counted_and_up_to_a_bound_named_by_its_block_and_round():
+    world = SetWorld(5, five, seed=5, epoch_ms=2 * EPOCH_MS)
     for index in range(4):
         world._later(0, index, SharesCounted(1, 0b01111, 0b10000))
     trade(world, 1_000)
     world.crash(4)
     trade(world, 2_000)
     chain = [block for block in chain_of(world) if block.epoch == 1]
-    committee = world.genesis.committee
-    witness = Witness(Opening(0, None, committee, committee.leaders.first()), misses_max=1_000)
-    for block in chain:
-        witness.see(block)
+    witness, _ = witnessed(world, chain, misses_max=1_000)
     measured = witness.close()
     missed = witness.misses(4)
     tallies = measured.duties[bytes([5]) * 20]
@@ -163,20 +147,9 @@ def test_every_miss_is_named_by_its_block_and_round():
         assert by_height[miss.height - 1].round < miss.round <= by_height[miss.height].round
         assert by_height[miss.height].author != 4
 
-
-@pytest.mark.long
-def test_misses_beyond_the_bound_are_counted_and_not_named():
-    world = SetWorld(5, five, seed=5, epoch_ms=EPOCH_MS)
-    trade(world, 1_000)
-    world.crash(4)
-    trade(world, 2_000)
-    committee = world.genesis.committee
-    witness = Witness(Opening(0, None, committee, committee.leaders.first()), misses_max=2)
-    for block in chain_of(world):
-        if block.epoch == 1:
-            witness.see(block)
-    tally = witness.close().duties[bytes([5]) * 20]["vote"]
-    assert tally.chances - tally.hits > len(witness.misses(4)["vote"]) == 2
+    bounded, _ = witnessed(world, chain, misses_max=2)
+    tally = bounded.close().duties[bytes([5]) * 20]["vote"]
+    assert tally.chances - tally.hits > len(bounded.misses(4)["vote"]) == 2
 
 
 @pytest.mark.long

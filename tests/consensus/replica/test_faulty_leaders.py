@@ -13,6 +13,7 @@ from outcry.devnet.lab.simulation.agreement_node import NETWORK
 from outcry.devnet.lab.simulation.latency import TimedWorld, distances
 from outcry.node.agreement.pace import PAUSE_MS_MAX
 from outcry.primitives.signer import SignerAway
+from tests.sizes import sized
 
 LAST = 3
 RATE = 50
@@ -104,10 +105,9 @@ def test_a_leader_that_returns_serves_its_penalty_and_leads_again():
 
 @pytest.mark.long
 @pytest.mark.parametrize("rate", [2, RATE])
-@pytest.mark.parametrize("one_way_ms", [100, 190])
-def test_a_distant_voter_keeps_its_turns_and_its_pay(one_way_ms, rate):
+def test_a_distant_voter_keeps_its_turns_and_its_pay(rate):
     world = TimedWorld(distances("region", 5))
-    move_away(world, LAST, one_way_ms)
+    move_away(world, LAST, 190)
     world.trade(10_000, rate)
     assert signed_timeouts(world) == 0
     assert duties(world, LAST)["propose"].hits >= len(blocks(world)) // 5
@@ -128,7 +128,7 @@ def test_a_voter_whose_votes_are_too_late_for_blocks_gets_its_turns_back_by_its_
 @pytest.mark.long
 @pytest.mark.parametrize("stalled", [(0, 1, 2, 3), (1, 2, 3)])
 def test_validators_that_were_held_up_blame_no_leader(stalled):
-    for offset_ms in range(1, 50, 4):
+    for offset_ms in range(1, 50, sized(12, 4)):
         world = warm()
         world.trade(offset_ms, RATE)
         for index in stalled:

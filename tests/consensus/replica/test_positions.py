@@ -58,7 +58,7 @@ class PositionWorld(SetWorld):
             self.run_for(100)
 
 
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", range(sized(1, 3)))
 @pytest.mark.exhaustive
 def test_validators_have_the_same_positions_whether_or_not_they_restart(seed):
     world = PositionWorld(seed)
@@ -119,6 +119,6 @@ def test_whole_validators_resume_from_positions_after_crashes_and_power_cuts(mon
         begin_within(replica, position, *history)
 
     monkeypatch.setattr(consensus.Replica, "begin_within", counting)
-    for seed in range(sized(6, 100)):
+    for seed in range(sized(3, 100)):
         assert simulation.World(simulation.generate(seed, "full")).run().violation is None, seed
     assert resumed

@@ -39,7 +39,7 @@ def test_a_liar_harms_nobody(habit: str) -> None:
 
 @pytest.mark.parametrize("habit", PROVABLE)
 def test_a_liar_that_contradicts_itself_is_proved(habit: str) -> None:
-    assert sum(World(with_liar(habit, seed=seed)).run().evidence for seed in (4, 5)) > 0
+    assert any(World(with_liar(habit, seed=seed)).run().evidence for seed in (4, 5))
 
 
 def test_all_habits_together_are_survived() -> None:

@@ -124,63 +124,50 @@ def once(what: Callable[[], Any]) -> Callable[[Outcome], None]:
 
 
 @pytest.mark.process
-def test_a_dask_cluster_gives_the_same_outcomes(dask: DaskCluster) -> None:
-    for _ in range(2):
-        dask.start_worker()
+def test_a_dask_cluster_gives_the_same_outcomes_if_a_worker_is_killed(dask: DaskCluster) -> None:
+    victim = dask.start_worker()
+    dask.start_worker()
     dask.wait_for_workers(2)
     seen: list[Outcome] = []
-    report = run_range(0, SEEDS, count=4, dask=dask.address, progress=seen.append)
+    kill = once(lambda: dask.end(victim))
+
+    def progress(outcome: Outcome) -> None:
+        seen.append(outcome)
+        kill(outcome)
+
+    report = run_range(0, SEEDS, count=4, dask=dask.address, progress=progress)
     here: list[Outcome] = []
     expected = run_range(0, SEEDS, count=4, progress=here.append)
     assert sorted(seen, key=lambda outcome: outcome.seed) == here
     assert [getattr(report, name) for name in SAME] == [getattr(expected, name) for name in SAME]
-    assert report.spread == f"dask {dask.address}"
+    assert (report.passed, report.spread) == (SEEDS, f"dask {dask.address}")
 
 
 @pytest.mark.process
-@pytest.mark.long
-def test_a_worker_killed_in_the_middle_loses_no_seed(dask: DaskCluster) -> None:
-    victim = dask.start_worker()
-    dask.start_worker()
-    dask.wait_for_workers(2)
-    seen: list[int] = []
-    kill = once(lambda: dask.end(victim))
-
-    def progress(outcome: Outcome) -> None:
-        seen.append(outcome.seed)
-        kill(outcome)
-
-    report = run_range(0, SEEDS, count=4, dask=dask.address, progress=progress)
-    assert sorted(seen) == list(range(SEEDS))
-    assert report.passed == SEEDS
-
-
-@pytest.mark.process
-def test_a_worker_without_outcry_is_told_what_it_lacks(dask: DaskCluster) -> None:
+def test_a_cluster_without_workers_or_without_outcry_is_told_what_it_lacks(
+    dask: DaskCluster, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with monkeypatch.context() as patch:
+        patch.setattr("outcry.devnet.lab.simulation.dask_cluster.WORKERS_TIMEOUT_S", 1)
+        with pytest.raises(DaskStalled, match="dask worker tcp://"):
+            run_range(0, 2, count=4, dask=dask.address)
     dask.start_worker(without_outcry=True)
     with pytest.raises(DaskWorkerUnfit, match=r"not installed here.*; install this version"):
         run_range(0, 2, count=4, dask=dask.address)
 
 
 @pytest.mark.process
-def test_a_worker_with_another_version_is_refused(
+def test_another_version_is_refused_and_a_scheduler_that_dies_ends_the_run(
     dask: DaskCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     dask.start_worker()
-    monkeypatch.setattr(
-        "outcry.devnet.lab.simulation.dask_cluster.software_version", lambda: "99.0"
-    )
-    with pytest.raises(DaskWorkerUnfit, match=r"and this machine 99\.0"):
-        run_range(0, 2, count=4, dask=dask.address)
-
-
-@pytest.mark.process
-def test_a_cluster_without_workers_is_not_waited_for_without_end(
-    dask: DaskCluster, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr("outcry.devnet.lab.simulation.dask_cluster.WORKERS_TIMEOUT_S", 1)
-    with pytest.raises(DaskStalled, match="dask worker tcp://"):
-        run_range(0, 2, count=4, dask=dask.address)
+    with monkeypatch.context() as patch:
+        patch.setattr("outcry.devnet.lab.simulation.dask_cluster.software_version", lambda: "99.0")
+        with pytest.raises(DaskWorkerUnfit, match=r"and this machine 99\.0"):
+            run_range(0, 2, count=4, dask=dask.address)
+    scheduler = dask.processes[0].pid
+    with pytest.raises(DaskUnreachable):
+        run_range(0, 1_000, count=4, dask=dask.address, progress=once(lambda: dask.end(scheduler)))
 
 
 @pytest.mark.process
@@ -192,19 +179,6 @@ def test_workers_that_give_no_result_are_not_waited_for_without_end(
     monkeypatch.setattr("outcry.devnet.lab.simulation.dask_cluster.RESULT_TIMEOUT_S", 2)
     with pytest.raises(DaskStalled, match="gave a result"):
         run_range(0, 1_000, count=4, dask=dask.address, progress=once(lambda: dask.end(pid)))
-
-
-@pytest.mark.process
-def test_a_scheduler_that_dies_ends_the_run(tmp_path: Path) -> None:
-    cluster = DaskCluster(tmp_path)
-    try:
-        pid = cluster.start_scheduler()
-        cluster.start_worker()
-        kill = once(lambda: cluster.end(pid))
-        with pytest.raises(DaskUnreachable):
-            run_range(0, 1_000, count=4, dask=cluster.address, progress=kill)
-    finally:
-        cluster.close()
 
 
 @pytest.mark.parametrize("listening", [False, True])

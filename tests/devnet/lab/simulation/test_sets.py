@@ -80,24 +80,18 @@ def places(world: World, epoch: int) -> list[int]:
 
 
 def test_validators_enter_leave_and_come_back_and_every_order_is_executed() -> None:
-    world = World(changing())
+    world = World(changing(), keep=True)
+    world.run_for(600)
+    assert not [line for line in world.trace.lines if " v5 says " in line], "it is not in the set"
+    assert world.histories()[5].blocks, "it follows"
     outcome = world.run()
     assert outcome.violation is None
+    assert [line for line in world.trace.lines if " v5 says vote" in line]
     assert outcome.executed == 49
     assert places(world, 1) == [0, 1, 2, 3]
     assert places(world, 4) == [1, 2, 3, 4, 5]
     assert places(world, 6) == [0, 1, 2, 3, 4]
     assert outcome.set_changes >= 5
-
-
-def test_who_is_not_in_the_set_says_nothing_and_follows() -> None:
-    world = World(changing(), keep=True)
-    world.run_for(600)
-    assert not [line for line in world.trace.lines if " v5 says " in line]
-    histories = world.histories()
-    assert len(histories[5].blocks) > 0
-    assert world.run().violation is None
-    assert [line for line in world.trace.lines if " v5 says vote" in line]
 
 
 def test_orders_that_a_leaver_accepted_are_executed() -> None:
@@ -115,14 +109,14 @@ def test_orders_that_a_leaver_accepted_are_executed() -> None:
 
 
 def test_without_a_quorum_that_computes_it_the_set_stays_for_an_epoch() -> None:
-    world = World(changing(never=((0, 1), (1, 1), (2, 1))))
+    world = World(changing(never=((0, 1), (1, 1), (2, 1)), heal_ms=3 * EPOCH_MS))
     assert world.run().violation is None
     assert places(world, 2) == [0, 1, 2, 3]
     assert places(world, 3) == [0, 1, 2, 3, 4, 5]
 
 
 def test_who_computes_a_set_late_takes_the_one_that_was_agreed_on() -> None:
-    world = World(changing(late_ms=(0, 0, 0, 700, 500, 0)))
+    world = World(changing(late_ms=(0, 0, 0, 700, 500, 0), heal_ms=3 * EPOCH_MS))
     assert world.run().violation is None
     assert places(world, 2) == [0, 1, 2, 3, 4]
 

@@ -126,13 +126,15 @@ def test_faulty_power_stays_below_a_third_of_every_set() -> None:
     for seed in (4, 7, 11, 13):
         scenario = generate(seed, "full", 5, sets=True)
         faulty = {item.index for item in scenario.liars} | set(scenario.dead)
+        if not faulty:
+            continue
         world = World(scenario)
         assert world.run().violation is None
         for history in world.histories().values():
             for found in history.sets.values():
                 powers = {item.place: item.power for item in found.members}
                 assert 3 * sum(powers.get(node, 0) for node in faulty) < sum(powers.values())
-                looked += bool(faulty)
+                looked += 1
     assert looked > 0
 
 

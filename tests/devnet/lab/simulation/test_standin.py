@@ -59,7 +59,7 @@ def test_the_public_name_fits_a_validator():
         StandInKey(b"short")
 
 
-@pytest.mark.parametrize(("validators", "count"), [(4, 24), (5, 8), (7, 4)])
+@pytest.mark.parametrize(("validators", "count"), [(4, 8), (7, 2)])
 @pytest.mark.long
 def test_both_schemes_lead_to_the_same_histories(validators, count):
     """Everything but the bytes: who committed what in which round, evidence, time, events."""

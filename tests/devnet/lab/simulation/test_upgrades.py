@@ -151,22 +151,17 @@ def test_who_is_late_stops_before_the_version_and_goes_on_once_upgraded(upgraded
     late, others = cluster.nodes[4], cluster.nodes[:4]
     assert versions[late.height] == {PROTOCOL_VERSION}
     assert versions[late.height + 1] == {NEXT}
+
+    stopped_at = cluster.spoke_in[4], late.height
+    cluster.upgrade(4)  # the old program starts again, signs nothing, and stops again
+    cluster.run_until(lambda: 4 in cluster.ended)
+    assert (cluster.spoke_in[4], late.height) == stopped_at
+
     height = max(node.height for node in others)
     cluster.upgrade(4, TWO)
     cluster.run_until(lambda: late.height > height and cluster.spoke_in[4] > start)
     cluster.assert_equal()
     assert all(len(used) == 1 for used in versions.values())
-
-
-def test_an_old_program_that_starts_again_signs_nothing_and_stops_again(upgraded):
-    cluster = upgraded()
-    for index in range(4):
-        cluster.upgrade(index, TWO)
-    cluster.run_until(lambda: 4 in cluster.ended)
-    spoke_in, height = cluster.spoke_in[4], cluster.nodes[4].height
-    cluster.upgrade(4)
-    cluster.run_until(lambda: 4 in cluster.ended)
-    assert (cluster.spoke_in[4], cluster.nodes[4].height) == (spoke_in, height)
 
 
 def test_a_network_goes_through_several_versions_one_by_one(upgraded, versions):

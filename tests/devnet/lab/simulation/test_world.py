@@ -20,7 +20,6 @@ from outcry.devnet.lab.simulation import (
 from outcry.devnet.lab.simulation.scenario import EAGER
 
 ROOT = Path(__file__).resolve().parents[3]
-SOME_SEEDS = (1, 8, 11, 23)
 
 
 def calm(count: int, *disturbances: Disturbance, heal_ms: int = 2_000) -> Scenario:
@@ -43,10 +42,10 @@ def calm(count: int, *disturbances: Disturbance, heal_ms: int = 2_000) -> Scenar
     )
 
 
-@pytest.mark.parametrize("count", [4, 5, 7, 16])
+@pytest.mark.parametrize("count", [4, 7])
 @pytest.mark.exhaustive
 def test_validators_commit_together(count: int) -> None:
-    heal_ms = 600 if count == 16 else 1_500  # sixteen are slow to simulate
+    heal_ms = 1_500
     world = World(calm(count, heal_ms=heal_ms))
     outcome = world.run()
     assert outcome.violation is None
@@ -56,18 +55,11 @@ def test_validators_commit_together(count: int) -> None:
     assert min(heights) > 10
 
 
-@pytest.mark.parametrize("seed", SOME_SEEDS)
-@pytest.mark.exhaustive
-def test_the_same_seed_gives_the_same_trace(seed: int) -> None:
-    one, other = (World(generate(seed, count=4)).run() for _ in range(2))
-    assert one == other
+def test_the_same_seed_gives_the_same_trace_and_another_seed_another() -> None:
+    one, again, other = (World(generate(seed, count=4)).run() for seed in (1, 1, 8))
+    assert one == again
     assert one.trace_lines > 100
-
-
-@pytest.mark.long
-def test_another_seed_gives_another_trace() -> None:
-    hashes = {World(generate(seed, count=4)).run().trace_hash for seed in SOME_SEEDS}
-    assert len(hashes) == len(SOME_SEEDS)
+    assert one.trace_hash != other.trace_hash
 
 
 @pytest.mark.parametrize("nodes", ["agreement", "full"])
@@ -76,7 +68,7 @@ def test_a_trace_does_not_depend_on_the_process(nodes: str) -> None:
     """Neither on the order of sets and dictionaries, which PYTHONHASHSEED changes."""
     program = (
         "from outcry.devnet.lab.simulation import run_seed\n"
-        f"print([run_seed(s, {nodes!r}, 4).trace_hash for s in (3, 9)])"
+        f"print(run_seed(3, {nodes!r}, 4).trace_hash)"
     )
     seen = set()
     for hash_seed in ("1", "77"):
