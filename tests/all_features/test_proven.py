@@ -91,15 +91,10 @@ def test_a_mistake_in_following_the_chain_is_found(expected):
     assert re.search(expected, first_finding(MISTAKES[expected]).sentence)
 
 
-@pytest.mark.parametrize("guard", sized([*UNPROVABLE][:2], UNPROVABLE))
-def test_a_block_that_cannot_be_proved_is_found(guard):
-    assert guard in first_finding(UNPROVABLE[guard]).sentence
-
-
-@pytest.mark.long
 @pytest.mark.parametrize("guard", UNPROVABLE)
 def test_the_restated_circuit_and_the_real_one_refuse_the_same_block(guard):
     restated = first_finding(UNPROVABLE[guard])
     real = run_history(restated.seed, UNPROVABLE[guard], CircuitBlocks).finding
+    assert guard in restated.sentence
     assert guard in real.sentence
     assert real.height == restated.height

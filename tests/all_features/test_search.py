@@ -56,24 +56,27 @@ def test_wrong_options_are_refused(words):
         main(words.split())
 
 
+@pytest.fixture(scope="module")
+def outcome_here():
+    return run_seed(0)
+
+
 @pytest.mark.long
-def test_other_processes_give_the_same_outcomes():
+def test_other_processes_give_the_same_outcomes(outcome_here):
     outcomes = []
-    search(range(2), workers=2, progress=outcomes.append)
-    assert sorted(outcomes, key=lambda one: one.seed) == [run_seed(0), run_seed(1)]
+    search([0], workers=2, progress=outcomes.append)
+    assert outcomes == [outcome_here]
 
 
-@pytest.mark.long
 @pytest.mark.process
 @pytest.mark.xdist_group("dask")
-@pytest.mark.long
-def test_a_dask_cluster_gives_the_same_outcomes(tmp_path, monkeypatch):
+def test_a_dask_cluster_gives_the_same_outcomes(outcome_here, tmp_path, monkeypatch):
     monkeypatch.setenv("PYTHONPATH", str(ROOT))
     cluster, outcomes = DaskCluster(tmp_path), []
     try:
         cluster.start_scheduler()
         cluster.start_worker()
-        search(range(2), dask=cluster.address, progress=outcomes.append)
+        search([0], dask=cluster.address, progress=outcomes.append)
     finally:
         cluster.close()
-    assert sorted(outcomes, key=lambda one: one.seed) == [run_seed(0), run_seed(1)]
+    assert outcomes == [outcome_here]

@@ -103,7 +103,15 @@ def test_a_trick_pays_only_without_the_rule_that_stops_it(strategy):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", sorted({*range(sized(len(STRATEGIES), 200)), *RARE_SEEDS}))
+@pytest.mark.parametrize("strategy", [one for one in STRATEGIES if one not in TRICKS])
+def test_no_other_strategy_pays(strategy):
+    outcome = beginning(STRATEGIES.index(strategy))
+    assert outcome.finding is None, outcome.finding.line
+    assert outcome.seen[f"strategy {strategy.__name__}"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seed", sorted({*range(sized(0, 200)), *RARE_SEEDS}))
 def test_nothing_is_found_in_a_whole_history(seed):
     finding = run_for_profit(seed).finding
     assert finding is None, finding.line
