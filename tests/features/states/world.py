@@ -41,6 +41,7 @@ from outcry.primitives import groth16
 from outcry.primitives.bn254.babyjubjub import JubjubKey
 from outcry.primitives.bn254.curve import G1, G2
 from outcry.primitives.bn254.field import ORDER
+from outcry.primitives.evm.gas import EXECUTION_GAS_MAX
 from outcry.primitives.secp256k1 import EvmKey
 from outcry.privacy.groth16.prover import Prover
 from outcry.settlement import dev_key
@@ -79,6 +80,11 @@ def proof_of(key, claim, secrets, *, is_real=False) -> bytes:
 @cache
 def _prover(key):
     return Prover(load_key(key))
+
+
+def unestimated(call: StateCall) -> StateCall:
+    """The call with ample gas. To estimate it, the chain would run it two more times."""
+    return call._replace(gas=EXECUTION_GAS_MAX)
 
 
 class Party:
@@ -145,27 +151,29 @@ class World:
 
     def mint(self, address, token, units=FUNDS):
         call = self.chain.erc20(self.tokens[token]).call("mint", address, units * SCALES[token])
-        self.send(call)
+        self.send(unestimated(call))
 
     def register(self) -> StateContract:
         """A new state like state 1."""
         own = self.operator.address
         terms = StateTerms(own, self.chain.by_list.address, BOND, FEE_MAX)
-        number, _ = self.chain.opened_by(self.send(self.chain.register_state(terms, own)))
+        receipt = self.send(unestimated(self.chain.register_state(terms, own)))
+        number, _ = self.chain.opened_by(receipt)
         state = StateContract(self.chain, number)
         for token in (USD, XOM, ETH):
-            self.send(state.list_token(token + 1))
-        self.send(state.set_operator(own, is_listed=True))
-        self.send(state.post_bond())
+            self.send(unestimated(state.list_token(token + 1)))
+        self.send(unestimated(state.set_operator(own, is_listed=True)))
+        self.send(unestimated(state.post_bond()))
         return state
 
     def open(self, party, token=USD, units=0) -> int:
-        receipt = party.send(party.state.open(account_key(party.key.public), token, units))
-        _, party.account = self.chain.opened_by(receipt)
+        call = party.state.open(account_key(party.key.public), token, units)
+        _, party.account = self.chain.opened_by(party.send(unestimated(call)))
         return party.account
 
     def deposit(self, party, token, units):
-        return party.send(party.state.deposit(party.account, party.address, token, units))
+        call = party.state.deposit(party.account, party.address, token, units)
+        return party.send(unestimated(call))
 
     def order(self, party, sells, buys, most, least, **fields) -> StateOrder:
         """An order with a new number, for a day."""
@@ -190,7 +198,7 @@ class World:
 
     def commit(self, slots=(PADDING,), runs=(), **options) -> Built:
         built = self.build(slots, **options)
-        self.send(self.state.commit(built.block, runs))
+        self.send(unestimated(self.state.commit(built.block, runs)))
         return built
 
     def proofs(self, built, *, is_real=False) -> list[bytes]:
@@ -200,7 +208,7 @@ class World:
 
     def prove(self, built, *, is_real=False):
         proofs = self.proofs(built, is_real=is_real)
-        return self.send(self.state.prove(built.number, built.block, proofs))
+        return self.send(unestimated(self.state.prove(built.number, built.block, proofs)))
 
     def settle(self, slots=(PADDING,), **options) -> Built:
         """Commit and prove."""
@@ -211,12 +219,13 @@ class World:
     def claim(self, number):
         """Pay all payouts of a final block."""
         payouts = self.history().blocks[number - 1].payouts
-        return self.send(self.state.claim(number, payouts, self.state.unpaid(number, payouts)))
+        call = self.state.claim(number, payouts, self.state.unpaid(number, payouts))
+        return self.send(unestimated(call))
 
     def exit(self, account, token):
         ledger = self.history().ledger
         units, path = ledger.account(account).balances[token], ledger.exit_path(account, token)
-        return self.send(self.state.exit(account, token, units, path))
+        return self.send(unestimated(self.state.exit(account, token, units, path)))
 
 
 def deployed_world(url, folder, keys=None, version=2, grace=()) -> World:
@@ -235,7 +244,7 @@ def deployed_world(url, folder, keys=None, version=2, grace=()) -> World:
         world.mint(party.address, XOM)
     world.chain.allow(world.chain.registry.address, xom, 3 * TOKEN_FEE)
     for contract, scale in zip(world.tokens, SCALES, strict=True):
-        world.send(world.chain.register_token(contract, scale))
+        world.send(unestimated(world.chain.register_token(contract, scale)))
     world.register()
     return world
 

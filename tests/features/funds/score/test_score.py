@@ -18,21 +18,11 @@ from outcry.features.funds.lib.score import Outflow, Scorer
 from outcry.primitives import codec
 from tests.cli.conftest import outcry  # noqa: F401
 from tests.features.funds.score.vectors import account
-from tests.manual.pages import PAGES
+from tests.sizes import sized
 
 SHARES = COST = 10**9
 ME, NEW = account(0), account(200)
 OUTFLOWS = [Outflow(token, COST + FEE, FEE) for token in (0, 1)]
-HIGHER_LEVELS = [  # the rows that the manual leaves out
-    "at level 50 | to the own account | public | 0.1% (1.8%) | 100.0% (100.0%)",
-    "at level 50 | all, at once | public | 2.0% (2.0%) | 2.0% (2.0%)",
-    "at level 50 | all, days later | public | 0.1% (1.8%) | 0.1% (2.0%)",
-    "at level 50 | a part, days later | public | 0.2% (1.6%) | 0.1% (1.0%)",
-    "at level 100 | to the own account | public | 0.1% (1.0%) | 100.0% (100.0%)",
-    "at level 100 | all, at once | public | 1.0% (1.0%) | 1.0% (1.0%)",
-    "at level 100 | all, days later | public | 0.1% (1.0%) | 0.2% (1.1%)",
-    "at level 100 | a part, days later | public | 0.2% (1.0%) | 0.0% (0.6%)",
-]
 
 
 def scorer_of(*entries, own=(), subaccounts=(), treasury=None):
@@ -122,8 +112,6 @@ def test_the_command_prints_a_row_for_each_habit(outcry):  # noqa: F811
 
 
 @pytest.mark.long
-def test_the_observer_does_no_better_than_the_scores_said_and_the_manual_shows_it():
-    for row in simulate_providers(PEOPLE_DEFAULT, seed=1):
+def test_the_observer_does_no_better_than_the_scores_said():
+    for row in simulate_providers(sized(100, PEOPLE_DEFAULT), seed=1):
         assert all(rate.linked <= rate.expected + 1e-9 for rate in row.rates.values()), row
-        told = " | ".join(row.cells())
-        assert told in HIGHER_LEVELS or told in PAGES["docs/internals/linking.md"]

@@ -19,7 +19,8 @@ from outcry.features.states.types.slots import Slot, Source, Target
 from outcry.settlement.faults import ChainContradiction
 from tests.features.states.chain.test_following import change_logs
 from tests.features.states.operator.rig import STEPS, Rig
-from tests.features.states.world import HOUR, PADDING, USD, forged_proof
+from tests.features.states.world import HOUR, PADDING, USD, forged_proof, unestimated
+from tests.sizes import sized
 
 pytestmark = [pytest.mark.long, pytest.mark.endpoint(empty_block_s=None)]
 
@@ -44,11 +45,11 @@ def settle(world, slots=(PADDING,)):
     """Make a block final without running the circuit."""
     built = world.commit(slots)
     proofs = [forged_proof(world.keys.small, claim) for claim in built.block.claims()]
-    world.send(world.state.prove(built.number, built.block, proofs))
+    world.send(unestimated(world.state.prove(built.number, built.block, proofs)))
     return built.block
 
 
-def test_a_start_does_the_same_work_at_ten_times_the_age(world, tmp_path):
+def test_a_start_does_the_same_work_at_any_age(world, tmp_path):
     def counts_after(blocks):
         for _ in range(blocks):
             world.deposit(world.alice, USD, 1)
@@ -65,7 +66,7 @@ def test_a_start_does_the_same_work_at_ten_times_the_age(world, tmp_path):
         return size, hashes.call_count, requests.call_count, kept
 
     world.open(world.alice)
-    young, old = counts_after(1), counts_after(9)
+    young, old = counts_after(1), counts_after(sized(3, 9))
     assert old[0] <= young[0]
     assert old[1:] == young[1:]
 

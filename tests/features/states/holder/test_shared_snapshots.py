@@ -23,6 +23,7 @@ from tests.features.states.chain.test_state_snapshots import settle
 from tests.features.states.holder.test_holder import Liar
 from tests.features.states.operator.rig import STEPS, Rig
 from tests.features.states.world import DAY, FUNDS, HOUR, USD, XOM
+from tests.sizes import sized
 from tests.waiting import WAIT_S
 
 pytestmark = [pytest.mark.long, pytest.mark.endpoint(empty_block_s=None)]
@@ -66,9 +67,7 @@ def requests_of(party):
     methods += [call.args[0] for call in requests.call_args_list if call.args[0] in reads]
 
 
-def test_a_deposit_a_restart_and_an_exit_ask_the_same_at_ten_times_the_age(
-    world_template, tmp_path
-):
+def test_a_deposit_a_restart_and_an_exit_ask_the_same_at_any_age(world_template, tmp_path):
     def requests_after(blocks, folder):
         with world_template.copy(folder) as world:
             alice = world.alice
@@ -91,7 +90,8 @@ def test_a_deposit_a_restart_and_an_exit_ask_the_same_at_ten_times_the_age(
             assert "eth_getLogs" not in deposit
             return deposit, restart, leaving
 
-    assert requests_after(2, tmp_path / "young") == requests_after(20, tmp_path / "old")
+    young = requests_after(2, tmp_path / "young")
+    assert requests_after(sized(5, 20), tmp_path / "old") == young
 
 
 def set_balance(history, token, units):

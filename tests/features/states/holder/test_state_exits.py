@@ -32,6 +32,7 @@ from tests.features.states.world import (
     XOM,
     Party,
     forged_proof,
+    unestimated,
 )
 from tests.providers import provider
 from tests.settlement.manners import Forgetful
@@ -65,8 +66,8 @@ def add_empty_blocks(world, count):
     first, block, _ = world.build()
     proofs = [forged_proof(world.keys.small, claim) for claim in block.claims()]
     for number in range(first, first + count):
-        world.send(world.state.commit(block)._replace(gas=1_000_000))
-        world.send(world.state.prove(number, block, proofs)._replace(gas=1_000_000))
+        world.send(unestimated(world.state.commit(block)))
+        world.send(unestimated(world.state.prove(number, block, proofs)))
 
 
 class FullNode(Forgetful):
