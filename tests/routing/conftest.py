@@ -32,15 +32,15 @@ def built_anvil(anvil_binary, tmp_path_factory):
             trio.run(wait_ready, url := f"http://127.0.0.1:{port}", 60)
             build(url, folder)
             with provider(url, Ordinary()) as limited:
-                yield limited, folder
+                yield limited, url, folder
         finally:
             process.kill()
 
 
 @pytest.fixture
 def world(built_anvil, tmp_path):
-    url, folder = built_anvil
-    with SwapWorld(url, shutil.copytree(folder, tmp_path / "world")) as world:
+    limited, origin, folder = built_anvil
+    with SwapWorld(limited, shutil.copytree(folder, tmp_path / "world"), origin=origin) as world:
         snapshot = world.rpc("evm_snapshot")
         world.rpc("evm_setTime", int(time.time()))  # a revert has turned the clock back
         world.rpc("anvil_setNextBlockBaseFeePerGas", hex(10**8))

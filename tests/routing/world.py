@@ -74,9 +74,13 @@ def _created(chain, creation):
 
 
 class SwapWorld(DevChain):
-    """A chain after `build`. `file` has its `settings`, for commands; `folder` takes records."""
+    """A chain after `build`. `file` has its `settings`, for commands; `folder` takes records.
 
-    def __init__(self, url, folder, node=None):
+    The product gets the endpoint `url`. If that is a proxy, the world itself calls the `origin`.
+    """
+
+    def __init__(self, url, folder, node=None, origin=None):
+        self._origin = DevChain(origin or url)
         super().__init__(url)
         self.folder, self.file, self.node = folder, folder / SETTINGS, node
         self.alice = Wallet.from_hex(ALICE)
@@ -90,6 +94,13 @@ class SwapWorld(DevChain):
         listed = self._list["tokens"]
         self.tokens = {one["symbol"]: from_hex(one["address"]) for one in listed} | {"GAS": COIN}
         self.decimals = {from_hex(one["address"]): one["decimals"] for one in listed} | {COIN: 18}
+
+    def rpc(self, method, *params):
+        return self._origin.rpc(method, *params)
+
+    def close(self):
+        self._origin.close()
+        super().close()
 
     def routing(self, wallet=None, *, trader=None, clock=time.time, rng=None, **changes):
         """`Routing.connect` with changed settings. All sessions of a test share their records."""

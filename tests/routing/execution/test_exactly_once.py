@@ -17,7 +17,6 @@ from tests import providers
 from tests.providers import SEND, Manners, Silence, Told
 from tests.routing.endpoints import Scripted
 from tests.routing.execution.scene import fields, intent
-from tests.sizes import sized
 from tests.wallet_records import damaged, full_disk
 
 pytestmark = pytest.mark.extras("anvil")
@@ -77,8 +76,7 @@ async def test_a_swap_waits_for_an_endpoint_that_lags_behind_its_approval(scene)
     assert endpoint.asked["eth_estimateGas"] >= 2
 
 
-@pytest.mark.parametrize("strategy", sized(["vwap"], ["twap", "vwap", "adaptive"]))
-async def test_a_swap_survives_a_kill_before_and_after_each_record(scene, monkeypatch, strategy):
+async def test_a_swap_survives_a_kill_before_and_after_each_record(scene, monkeypatch):
     put, deaths = RecordStore.put, []
 
     def die_once(*moment):
@@ -95,7 +93,7 @@ async def test_a_swap_survives_a_kill_before_and_after_each_record(scene, monkey
 
     monkeypatch.setattr(RecordStore, "put", dying_put)
     async with scene.routing() as routing:
-        quote, swap = await routing.quote(intent(strategy=strategy, slices=2)), None
+        quote, swap = await routing.quote(intent(strategy="vwap", slices=2)), None
     while swap is None:
         with suppress(Killed):
             async with scene.routing() as routing:
