@@ -14,6 +14,7 @@ from outcry.features.amm.types.events import Converted
 from tests.exchange.world import buy, sell
 from tests.features.amm.client.depths import TOKENS, network
 from tests.features.amm.rules.world import FUNDS, HALTING, LiquidityWorld, add, events
+from tests.sizes import sized
 
 RATE = attrgetter("taker_ppm")
 
@@ -32,7 +33,7 @@ def busy_world(random):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("seed", range(12))
+@pytest.mark.parametrize("seed", range(sized(4, 12)))
 def test_a_quote_is_what_the_exchange_does_and_without_one_it_refuses(seed):
     random, filled = Random(seed), 0
     world = busy_world(random)

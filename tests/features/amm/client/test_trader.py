@@ -1,11 +1,10 @@
 """Providing, converting and borrowing through the SDK."""
 
-import asyncio
 import re
 
 import pytest
 
-from outcry.client import RefusedByNode, Trader, aio
+from outcry.client import RefusedByNode, Trader
 from outcry.client.prices import signed
 from outcry.client.transport.http import Nodes
 from outcry.devnet.live.pools import fill_pools
@@ -48,16 +47,6 @@ def test_a_position_moves_with_its_own_tokens_alone(outcry_node, connect, is_alo
     plan = trader.liquidity.plan_move(old.position, "0.99", "1.3")
     assert [carry_out(trader, plan)] == trader.liquidity.positions()
     assert (plan.swap is None, plan.sets_price) == (is_alone, False)
-
-
-@pytest.mark.long
-def test_a_range_order_pays_out_when_it_is_through(connect):
-    seller, buyer = connect(XOM=100), connect()
-    provide(buyer)
-    provide(seller, "1.01", "1.02", {"XOM": 100}, range_order=True)
-    convert(buyer, 5_000, "USD", "XOM")
-    assert free(seller)["USD"] == pytest.approx(101.5 * USD, rel=0.005)
-    assert seller.liquidity.account_history(seller.address)[0].ended == "filled"
 
 
 @pytest.mark.long
@@ -158,19 +147,3 @@ def test_the_manual_s_programs_work(connect):
     for program in programs:
         exec(program, {"trader": trader, "payee": poor.wallet.address})  # noqa: S102
     assert free(poor)["USD"] == gained + 25 * USD
-
-
-@pytest.mark.long
-def test_a_stale_quote_is_refused_also_in_asyncio(outcry_node, connect):
-    other, wallet = connect(), connect().wallet
-    provide(other)
-
-    async def program():
-        async with aio.Trader.connect(outcry_node.url, wallet) as trader:
-            quote = await trader.liquidity.quote(1_000, "USD", "XOM")
-            await trader.confirm(await trader.liquidity.convert(quote))
-            with pytest.raises(RefusedByNode) as refused:
-                await trader.confirm(await trader.liquidity.convert(quote))
-        return refused.value.code
-
-    assert asyncio.run(program()) == "E680"

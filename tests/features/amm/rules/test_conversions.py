@@ -31,6 +31,7 @@ from tests.features.amm.rules.world import (
     events,
     take,
 )
+from tests.sizes import sized
 
 FILL = take(Side.BUY, 10, lifetime=Lifetime.FOK)
 
@@ -46,7 +47,7 @@ def world():
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("seed", range(20))
+@pytest.mark.parametrize("seed", range(sized(6, 20)))
 def test_a_conversion_misses_its_exact_amount_by_less_than_a_lot(world, seed):
     rng = Random(seed)
     for token, markets in ((USD, [0]), (A, [0]), (A, [0, 1]), (B, [2, 0])):

@@ -25,6 +25,7 @@ from tests.features.amm.rules.world import (
     fills,
     take,
 )
+from tests.sizes import sized
 
 BUY, SELL = Side
 
@@ -57,7 +58,7 @@ def shallow(rng, rules=None):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("seed", range(40))
+@pytest.mark.parametrize("seed", range(sized(12, 40)))
 def test_the_split_between_book_and_pool_equals_a_slow_search(seed):
     rng = Random(seed)
     for side, sign in ((BUY, 1), (SELL, -1)):
@@ -78,7 +79,7 @@ def test_the_split_between_book_and_pool_equals_a_slow_search(seed):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("seed", range(40))
+@pytest.mark.parametrize("seed", range(sized(12, 40)))
 def test_an_auction_takes_each_lot_of_the_pool_as_an_order(seed):
     rng = Random(seed)
     world = shallow(rng, HALTING)

@@ -28,13 +28,14 @@ from tests.features.amm.rules.world import (
     paid,
     take,
 )
+from tests.sizes import sized
 
 BUY, SELL = Side
 SHAPES = [(1, 1, 5_000), (10**6, 1, 10_000), (1_000, 1_000, 100), (10**12, 1, 50)]
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("seed", range(32))
+@pytest.mark.parametrize("seed", range(sized(8, 32)))
 def test_no_history_of_adds_swaps_and_removals_takes_a_unit_out(seed):
     """Each block's audit also finds that the pool covers all positions."""
     rng, (lot, tick, price) = Random(seed), SHAPES[seed % 4]

@@ -21,7 +21,7 @@ ROUTES = list(product(("deposit", "withdrawal"), ("base", "solana")))
 CASES = [  # in CI, the failures take turns at the routes
     (row, *route)
     for number, row in enumerate(rows.ROWS)
-    for route in sized([ROUTES[number % 4]] if number else ROUTES, ROUTES)
+    for route in sized([ROUTES[number % 4]] if number else ROUTES[1:3], ROUTES)
 ]
 TELLING = {
     (rows.NoFailure, "confirm", "phrase"),

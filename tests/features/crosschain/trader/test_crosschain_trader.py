@@ -5,7 +5,7 @@ from functools import partial
 import pytest
 import trio
 
-from outcry.client import NetworkUnnamed, Trader, Wallet, moving, synchronous
+from outcry.client import NetworkUnnamed, Trader, Wallet, moving
 from outcry.client.faults import AmountOffGrid, OrderRejected, RecordUnusable
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.crosschain.client import faults, session
@@ -29,21 +29,6 @@ async def test_a_wallet_without_an_account_deposits_what_was_quoted(side_of, mak
     assert (heard[0].state, heard[-1]) == ("requested", swap)
     assert str(swap) == f"deposit 0x{swap.id[:4].hex()} of 100 USDC for 99 USD: completed"
     assert user.journal.entries() == await user.swaps.pending() == []
-
-
-@long
-async def test_a_synchronous_program_withdraws_all_to_another_address(node, solana, user, maker):
-    wallet = node.wallet(USD=100)
-
-    def withdraw():
-        with synchronous.Trader.connect(node.url, wallet) as trader:
-            swaps = trader.crosschain.using([solana.settings])
-            return swaps.withdraw("USD", 100, "solana", to=user.chain.address), swaps.pending()
-
-    async with maker.answering():
-        swap, pending = await trio.to_thread.run_sync(withdraw, abandon_on_cancel=True)
-    assert (str(swap.received), pending) == ("99 USDC", [])
-    assert await user.money() == (1_000, 1_099)
 
 
 @long

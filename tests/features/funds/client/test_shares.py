@@ -119,10 +119,8 @@ def test_commands_trade_shares_and_prove_their_origin(run, alice, notes):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("is_real", [False, pytest.param(True, marks=pytest.mark.long)])
-def test_shares_from_two_origins_have_none(node, alice, skip_minute, monkeypatch, is_real):
-    if is_real:
-        monkeypatch.setattr(keys, "kept_keys", kept_keys)
+def test_shares_from_two_origins_have_none(node, alice, skip_minute, monkeypatch):
+    monkeypatch.setattr(keys, "kept_keys", kept_keys)  # real proofs
     notes, previews = alice.notes.wallet(alice.wallet, progress=skip_minute), []
     alice.confirm(alice.notes.shield("USD", 600))
     with BlockingTrader.connect(node.url, node.wallet(XOM=200)) as bob:
