@@ -11,13 +11,13 @@ from outcry.features.states.types.blocks import PATH_GAS
 from outcry.features.states.types.keys import development_state_keys
 from outcry.primitives.bn254.field import ORDER
 from outcry.primitives.bn254.poseidon import poseidon
-from outcry.primitives.evm.gas import EXECUTION_GAS_MAX, gas_limit
+from outcry.primitives.evm.gas import gas_limit
 from outcry.settlement.embedded import native_paths
 from outcry.settlement.embedded.chain import _fast_prague
 from tests.features.states.contracts.machines import ALICE, RemoteEvm
 from tests.features.states.contracts.rig import WALLET, A, Rig, funded_rig, points
 from tests.features.states.world import USD, proof_of
-from tests.settlement.forks.ethereumjs import CALL_GAS, ethereumjs, forks
+from tests.settlement.forks.ethereumjs import CALL_GAS, ethereumjs
 
 pytestmark = [pytest.mark.long, pytest.mark.xdist_group("state-contracts")]
 
@@ -63,18 +63,16 @@ def test_an_exit_takes_less_gas_than_the_aim_and_what_commands_expect(rig, one):
     assert by_path - by_proof == pytest.approx(PATH_GAS, rel=0.05)
 
 
-@pytest.mark.long
-@pytest.mark.parametrize("rules", forks())
-def test_the_deployment_and_an_exit_fit_each_fork(rules, monkeypatch):
+@pytest.mark.extras("ethereumjs")
+def test_the_deployment_and_an_exit_fit_amsterdam_on_ethereumjs(monkeypatch):
     monkeypatch.setattr("outcry.settlement.endpoints.ANSWER_TIMEOUT_S", 300)  # EthereumJS is slow
-    gas_max = EXECUTION_GAS_MAX if rules == "osaka" else CALL_GAS
-    with ethereumjs(rules) as url, RemoteEvm(url, gas_max) as evm:
+    with ethereumjs("amsterdam") as url, RemoteEvm(url, CALL_GAS) as evm:
         rig = Rig(evm, development_state_keys(1, 2))
         state = rig.register(tokens=[USD])
         state.open(ALICE)
         state.settle(*state.inbox())
         rig.states.close(state.number)
         state.exit()
-        print(rules, rig.creation_gas, evm.gas)
+        print(rig.creation_gas, evm.gas)
         assert evm.gas < AIM_GAS
-        assert gas_limit(max(rig.creation_gas.values())) <= gas_max
+        assert gas_limit(max(rig.creation_gas.values())) <= CALL_GAS

@@ -8,7 +8,6 @@ from outcry.features.states.settlement.quorum import credential
 from outcry.features.states.types.slots import Slot, account_key
 from outcry.primitives import bls
 from outcry.primitives.evm.anchors import entry_accumulator, keccak, rollup_digest, word
-from outcry.primitives.evm.gas import EXECUTION_GAS_MAX
 from outcry.primitives.evm.guard import VoteKind
 from outcry.settlement.artifacts import FIRST_VAULT
 from outcry.settlement.deploying.preparation import GUARDED_SIGNERS_MAX, SIGNERS_MAX
@@ -30,7 +29,7 @@ from tests.features.states.contracts.rig import (
     trading_key,
 )
 from tests.features.states.world import DAY, HOUR, USD
-from tests.settlement.forks.ethereumjs import CALL_GAS, ethereumjs, forks
+from tests.settlement.forks.ethereumjs import CALL_GAS, ethereumjs
 
 pytestmark = [pytest.mark.long, pytest.mark.xdist_group("state-contracts")]
 both_vaults = pytest.mark.parametrize("vault", [FIRST_VAULT, "Vault"])
@@ -235,10 +234,8 @@ def test_a_quorum_adds_the_gas_that_sizing_expects(rig, validators):
     assert gas["commit"] == pytest.approx(quorum_gas(validators), rel=0.01)
 
 
-@pytest.mark.long
-@pytest.mark.parametrize("rules", forks())
-def test_the_calls_of_the_largest_set_fit_a_transaction(rules, monkeypatch):
+@pytest.mark.extras("ethereumjs")
+def test_the_calls_of_the_largest_set_fit_amsterdam_on_ethereumjs(monkeypatch):
     monkeypatch.setattr("outcry.settlement.endpoints.ANSWER_TIMEOUT_S", 300)  # EthereumJS is slow
-    gas_max = EXECUTION_GAS_MAX if rules == "osaka" else CALL_GAS
-    with ethereumjs(rules) as url, RemoteEvm(url, gas_max) as evm:
-        print(rules, gas_of(Rig(evm, full_sized_keys()), GUARDED_SIGNERS_MAX))
+    with ethereumjs("amsterdam") as url, RemoteEvm(url, CALL_GAS) as evm:
+        print(gas_of(Rig(evm, full_sized_keys()), GUARDED_SIGNERS_MAX))

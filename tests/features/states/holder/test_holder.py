@@ -126,6 +126,10 @@ def test_an_operator_burns_neither_numbers_nor_fence(alice, liar):
 
 
 def test_wrong_terms_and_requests_get_no_signature(world, alice, liar):
+    with pytest.raises(faults.StateRequestInvalid, match="itself"):
+        alice.transfer("1", "USD", "1")
+    with pytest.raises(faults.OperatorFeeHigh):
+        alice.withdraw("USD", "1", "0.00")
     for lie, fault in [
         ({"base": 2}, faults.StateRequestInvalid),
         ({"taker_ppm": 10_001}, faults.OperatorFeeHigh),
@@ -197,24 +201,12 @@ def test_an_owner_goes_on_in_a_new_account_after_the_last_fence(world, alice, li
     assert (order.account, order.fence, said.state) == (2, 0, "open")
 
 
-def test_no_fee_is_paid_for_a_transfer_to_the_same_account(alice):
-    with pytest.raises(faults.StateRequestInvalid, match="itself"):
-        alice.transfer("1", "USD", "1")
-
-
-def test_the_highest_fee_can_be_zero_with_decimals(alice):
-    with pytest.raises(faults.OperatorFeeHigh):
-        alice.withdraw("USD", "1", "0.00")
-
-
-def test_the_coin_has_the_name_with_which_it_was_listed(world):
+def test_a_deposit_above_the_wallets_balance_is_refused_in_tokens(world, tmp_path):
     assert StateTokens(world.state.tokens()).find("coin") == ETH
-
-
-@pytest.mark.parametrize("token", ["USD", "2"])
-def test_a_deposit_above_the_wallets_balance_is_refused_in_tokens(world, tmp_path, token):
-    with pytest.raises(StateCallUnfunded, match="this takes 9000000000 "):
-        holder_of(world.bob, tmp_path).deposit(token, "9000000000")
+    bob = holder_of(world.bob, tmp_path)
+    for token in "USD", "2":
+        with pytest.raises(StateCallUnfunded, match="this takes 9000000000 "):
+            bob.deposit(token, "9000000000")
 
 
 @pytest.mark.long
