@@ -2,7 +2,31 @@
 
 import pytest
 
+from outcry.features.states.settlement.deployment import verify_states
 from tests.features.proven.nodes import deployed, proven_copy
+
+VERIFYING_MODULES = (
+    "outcry.features.proven.cli.operators.contracts",
+    "outcry.features.proven.service.duties.operation",
+    "outcry.features.states.holder.folder",
+    "outcry.features.states.settlement.chain",
+)
+_VERIFIED = {}
+
+
+@pytest.fixture(scope="module")
+def _verified_once():
+    """All copies of the template have the same contracts, so one verification serves them all."""
+
+    def verify(chain, address):
+        if address not in _VERIFIED:
+            _VERIFIED[address] = verify_states(chain, address)
+        return _VERIFIED[address]
+
+    with pytest.MonkeyPatch.context() as patch:
+        for module in VERIFYING_MODULES:
+            patch.setattr(f"{module}.verify_states", verify)
+        yield
 
 
 @pytest.fixture(scope="session")

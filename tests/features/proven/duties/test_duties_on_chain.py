@@ -49,7 +49,7 @@ from tests.features.crosschain.failures.mishaps import rewind
 from tests.features.proven.nodes import proven_copy
 from tests.waiting import WAIT_S, wait_until
 
-pytestmark = pytest.mark.process
+pytestmark = [pytest.mark.process, pytest.mark.usefixtures("_verified_once")]
 
 XOM, UNITS, KEY = 0, 1_000, 7
 SCRAPE_S = 0.2
@@ -170,27 +170,23 @@ def test_nothing_is_reported_or_served_under_terms_that_the_chain_contradicts(op
     assert ExitKeyNotServed.code in own.http.get("/v1/proven/exit-key").text
 
 
-def test_a_validator_commits_only_with_gas_to_spare_for_rollup_blocks(operate, monkeypatch):
+def test_a_validator_commits_only_with_a_bond_and_gas_to_spare_and_says_so(operate, monkeypatch):
     own = operate()
-    with monkeypatch.context() as patch:
-        patch.setattr(sending, "RESERVED_ROLLUPS_MIN", 10**30)
-        own.cut_opening()
-        wait_until(lambda: GasReserved.code in own.trouble())
-        assert own.state.last() == 0
-    own.node.wait_for_proofs()
-
-
-@pytest.mark.long
-def test_a_validator_without_a_bond_says_so_and_commits_once_it_has_one(operate):
-    own = operate()
-    with StatesChain([own.node.evm], own.chain.deployment, own.keys.evm) as chain:
+    with (
+        StatesChain([own.node.evm], own.chain.deployment, own.keys.evm) as chain,
+        monkeypatch.context() as patch,
+    ):
         state = StateContract(chain, own.state.number)
         chain.send(state.withdraw_bond())
         own.cut_opening()
         own.reach("signed_total", 1)
         assert "without a bond" in own.trouble()
         assert (state.last(), own.metric("provers")) == (0, 0)
+
+        patch.setattr(sending, "RESERVED_ROLLUPS_MIN", 10**30)
         chain.send(state.post_bond())
+        wait_until(lambda: GasReserved.code in own.trouble())
+        assert state.last() == 0
     own.node.wait_for_proofs()
 
 

@@ -11,7 +11,7 @@ from tests.features.proven.operators.test_operators_commands import FILE, operat
 from tests.features.tokens import journey
 from tests.lying.proxy import LyingNode, honest
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("_verified_once")]
 
 node, proven = test_operators_commands.node, test_operators_commands.proven
 

@@ -23,9 +23,8 @@ from outcry.node.config import load_config
 from outcry.settlement import dev_key
 from tests.cli.conftest import outcry  # noqa: F401
 from tests.features.proven.nodes import proven_copy
-from tests.sizes import sized
 
-pytestmark = [pytest.mark.long, pytest.mark.xdist_group("proven-operators")]
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("_verified_once")]
 
 FILE = Path("proven.toml")
 TERMS = """
@@ -157,9 +156,9 @@ def test_motions_that_differ_only_in_a_size_read_differently(node):
     assert one.kind in MOTION_KINDS
 
 
-@pytest.mark.parametrize(
-    ("right", "wrong", "refusal"),
-    [
+def test_wrong_terms_get_no_vote(proven):
+    terms = FILE.read_text()
+    for right, wrong, refusal in (
         ("state = 1", "state = 0", "E791"),
         ("block_slots = 32", "block_slots = 33", "E792"),
         ("state = 1", "state =", TermsFileInvalid.code),
@@ -167,11 +166,9 @@ def test_motions_that_differ_only_in_a_size_read_differently(node):
         ("block_s = 5", "block_s = 601", "block_s"),
         ('"0.001"', '"0.000001"', "tick times lot of XOM-USD"),
         (', {symbol = "USD", fee = "0.25"}', "", "not among the [[tokens]]"),
-    ][: sized(4, None)],
-)
-def test_wrong_terms_get_no_vote(proven, right, wrong, refusal):
-    FILE.write_text(FILE.read_text().replace(right, wrong))
-    assert refusal in proven("vote", FILE, "--yes", code=1)
+    ):
+        FILE.write_text(terms.replace(right, wrong))
+        assert refusal in proven("vote", FILE, "--yes", code=1)
 
 
 @pytest.mark.long

@@ -24,7 +24,7 @@ from tests.cli.conftest import outcry  # noqa: F401
 from tests.features.proven.duties.test_duties_on_chain import KEY, XOM, operate  # noqa: F401
 from tests.waiting import wait_until
 
-pytestmark = pytest.mark.process
+pytestmark = [pytest.mark.process, pytest.mark.usefixtures("_verified_once")]
 
 USD, DUST = 1, 1_000
 

@@ -16,7 +16,7 @@ from tests.features.proven.nodes import proven_copy
 from tests.features.proven.trader import dying
 from tests.waiting import wait_until
 
-pytestmark = pytest.mark.process
+pytestmark = [pytest.mark.process, pytest.mark.usefixtures("_verified_once")]
 
 BOB = "--wallet bob.json"
 
@@ -58,15 +58,10 @@ def interrupt():
     raise KeyboardInterrupt
 
 
-@pytest.mark.parametrize("is_killed", [False, pytest.param(True, marks=pytest.mark.long)])
 def test_a_trader_moves_once_despite_crashes_trades_and_leaves_without_nodes(
-    proven_template, tmp_path, run, outcry, monkeypatch, is_killed
+    proven_template, tmp_path, run, outcry, monkeypatch
 ):
     def crashes(words):
-        if is_killed:
-            code = subprocess.run([sys.executable, dying.__file__, *words], check=False).returncode
-            assert code in (0, -signal.SIGKILL)
-            return code
         with monkeypatch.context() as patch:
             dying.arm(patch.setattr, interrupt)
             done = outcry(*words)
@@ -81,6 +76,8 @@ def test_a_trader_moves_once_despite_crashes_trades_and_leaves_without_nodes(
     with proven_copy(proven_template, tmp_path / "node") as node:
         join(node, run, monkeypatch)
         assert "E105" in run("proven move 101 USD", 1)
+        command = [sys.executable, dying.__file__, "proven", "move", "30", "USD"]
+        assert subprocess.run(command, check=False).returncode == -signal.SIGKILL
         move("30 USD")
         signed, wallet, proven = dollars(run)
         assert (round(signed), round(wallet), proven) == (70, 500, 30)

@@ -26,13 +26,13 @@ from outcry.features.states.types.errors import StateBalanceShort
 from tests.features.proven.nodes import proven_copy
 from tests.wallet_records import damaged, full_disk
 
-pytestmark = pytest.mark.process
+pytestmark = [pytest.mark.process, pytest.mark.usefixtures("_verified_once")]
 
 MARKET = "XOM-USD"
 
 
 @pytest.fixture(scope="module")
-def node(proven_template, tmp_path_factory, _verified_once):
+def node(proven_template, tmp_path_factory):
     """Its `alice` and `bob` have proven dollars and XOM."""
 
     async def deposit(wallet, token):
