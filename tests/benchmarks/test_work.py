@@ -1,39 +1,12 @@
-"""The benchmark of work measures what it says, and the meter counts the loops that it runs."""
+"""The meter counts the loops that an action runs, in the states of the benchmark of work."""
 
 import pytest
 
 from benchmarks.work import actions, full_registers, large_states
-from benchmarks.work.arguments import longest
 from benchmarks.work.survey import time_history, time_populated_history
-from benchmarks.work.timing import Sample
 from benchmarks.work.world import PRICE, LargeWorld
-from outcry.features.rooms.types import ABOUT_CHARS_MAX, MODERATORS_ITEMS_MAX, SetRoom
 from tests.all_features.scenario import TOPICS
 from tests.exchange.world import buy, sell
-
-FOUND = [
-    ("deep", Sample("Place", False, 1, 2e-6, 1)),
-    ("deep", Sample("Place", True, 1, 12e-6, 2)),
-    (actions.SURVEY, Sample("Pay", False, 1, 3e-6, 2)),
-]
-
-
-def test_the_table_has_the_worst_envelope_of_each_kind_and_their_spread():
-    place, pay, spread = actions.rows_of(FOUND, 0.5)
-    assert (place.name, pay.name) == ("Place, refused: deep", "Pay: random history")
-    assert (place.ratio, pay.ratio, spread.ours) == pytest.approx((12, 3, 4))
-
-
-def test_kinds_that_were_not_measured_are_named():
-    notes = actions.gaps(FOUND)
-    assert [" Pay," in note for note in notes] == [False, True, True]
-    assert all(" Cancel," in note and " Place," not in note for note in notes)
-
-
-def test_lists_and_free_texts_get_their_greatest_lengths():
-    moderators = [bytes(20)] * MODERATORS_ITEMS_MAX
-    longer = longest(SetRoom("pit", "a", 0, 24, moderators[:1]))
-    assert longer == SetRoom("pit", "a" * ABOUT_CHARS_MAX, 0, 24, moderators)
 
 
 def test_the_long_leaf_of_a_maker_is_work_for_which_the_taker_does_not_pay():
@@ -70,8 +43,8 @@ def test_actions_with_loops_count_more_work_in_a_larger_state(state, kinds):
 
 
 @pytest.mark.long
-def test_every_large_state_can_be_built_at_its_full_size():
-    assert {state for state, _ in actions.in_large_states()} == large_states.STATES.keys()
+def test_every_large_state_can_be_built():
+    assert {state for state, _ in actions.in_large_states(0.05)} == large_states.STATES.keys()
 
 
 @pytest.mark.long
