@@ -4,6 +4,8 @@ import pytest
 
 from tests.released.stored_network import RELEASES, StoredNetwork, unpack
 
+pytest.register_assert_rewrite("tests.released.checks", "tests.released.upgrading")
+
 
 @pytest.fixture(scope="session", params=RELEASES)
 def stored(

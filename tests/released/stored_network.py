@@ -9,6 +9,7 @@ from hashlib import sha256
 from pathlib import Path
 
 from outcry.client import Wallet
+from outcry.devnet.layout import ClusterState, Layout
 from outcry.node.genesis.document import load_genesis
 from outcry.node.keys import load_keys
 
@@ -28,6 +29,19 @@ class StoredNetwork:
     @property
     def id(self) -> bytes:
         return load_genesis(self.folder / "network" / "genesis.json").network_id()
+
+    @property
+    def layout(self) -> Layout:
+        return Layout(self.folder / "network")
+
+    @property
+    def state(self) -> ClusterState:
+        return self.layout.load()
+
+    @property
+    def api(self) -> str:
+        """The address of the first node."""
+        return self.state.nodes[0].api
 
     def node(self, name: str) -> Path:
         return self.folder / "network" / "nodes" / name

@@ -22,27 +22,29 @@ from outcry.settlement.reading import view
 from outcry.settlement.rollups import LAST_ROLLUP, VaultRollup
 from tests.cli.conftest import outcry  # noqa: F401
 from tests.cli.exits.chains import drop_logs
-from tests.released.stored_network import RELEASES
+from tests.released.stored_network import FIRST_RELEASE, RELEASES
 from tests.waiting import wait_until
 
 pytestmark = [pytest.mark.process, pytest.mark.outcry(vault=True)]
 
 USD, DOLLAR = 1, 10**6
-FIRST_RELEASE = "e021180"  # it knows no notes, and its kit does not count the vault's entries
+IN_NOTES = 100  # dollars
 
 
 class Network:
-    """A node with three traders, who each have 500 USD and a wallet's file."""
+    """A node with a vault, and a trader whose withdrawals cause rollup blocks."""
 
     def __init__(self, node, run, stack):
         self.node, self._run, self.vault = node, run, checksum_address(node.genesis.vault)
-        self.alice, self.bob, self._carol = (self._trader(stack) for _ in range(3))
+        self._stack = stack
+        self._carol = self.new_trader()
         self._web3 = stack.enter_context(Exits([node.evm], node.genesis.vault)).web3
 
-    def _trader(self, stack):
+    def new_trader(self):
+        """One with 500 USD and a wallet's file."""
         node, wallet = self.node, self.node.wallet(USD=500)
         node.mint(wallet.address)
-        trader = stack.enter_context(Trader.connect(node.url, wallet, evm=node.evm))
+        trader = self._stack.enter_context(Trader.connect(node.url, wallet, evm=node.evm))
         trader.confirm(trader.authorize())
         wallet.save(f"{wallet.address}.json", "secret", light=True)
         return trader
@@ -92,22 +94,34 @@ def network(outcry_node, outcry):  # noqa: F811
         yield Network(outcry_node, outcry, stack)
 
 
-@pytest.mark.parametrize("revision", RELEASES)
-def test_a_kit_of_the_last_rollup_block_pays_without_any_logs(network, revision, monkeypatch):
-    alice, in_notes = network.alice, 0 if revision == FIRST_RELEASE else 100
-    if in_notes:
-        alice.confirm(alice.shield("USD", in_notes))
+def test_kits_of_the_last_rollup_block_pay_without_any_logs(network, monkeypatch):
+    traders = {revision: network.new_trader() for revision in RELEASES if revision != FIRST_RELEASE}
+    for trader in traders.values():
+        trader.confirm(trader.shield("USD", IN_NOTES))
     network.post_rollup_block()
-    owned = alice.account(alice.address).free(USD) + in_notes * DOLLAR
-    kit = network.save_kit(revision, alice)
+    owned = [one.account(one.address).free(USD) + IN_NOTES * DOLLAR for one in traders.values()]
+    kits = [network.save_kit(revision, trader) for revision, trader in traders.items()]
     network.end()
     drop_logs(monkeypatch)
-    assert bool(network.leave(kit)["left"]) == (revision == FIRST_RELEASE)
+    for kit in kits:
+        assert network.leave(kit)["left"] == []
+    assert [trader.chain.token_balance(USD) for trader in traders.values()] == owned
+
+
+def test_a_kit_of_the_first_release_pays_without_any_logs(network, monkeypatch):
+    """That release knows no notes, and its kit does not count the vault's entries."""
+    alice = network.new_trader()
+    network.post_rollup_block()
+    owned = alice.account(alice.address).free(USD)
+    kit = network.save_kit(FIRST_RELEASE, alice)
+    network.end()
+    drop_logs(monkeypatch)
+    assert network.leave(kit)["left"]
     assert alice.chain.token_balance(USD) == owned
 
 
 def test_a_kit_of_0_3_0_pays_after_full_and_light_rollup_blocks(network, monkeypatch):
-    alice, bob = network.alice, network.bob
+    alice, bob = network.new_trader(), network.new_trader()
     network.post_rollup_block()
     hers, his = (network.save_kit("1b100bd", trader) for trader in (alice, bob))
     alice.confirm(alice.pay("USD", 30, bob.address))

@@ -82,6 +82,13 @@ def test_a_cluster_its_genesis_and_its_configurations_are_read(stored: StoredNet
         assert (config.node.name, config.node.role) == (node.name, node.role)
 
 
+def test_a_copy_of_a_network_claims_no_stored_port(stored: StoredNetwork) -> None:
+    """Two tests that started at once could otherwise reserve the same ones."""
+    for node in stored.state.nodes:
+        assert node.api.endswith(":0")
+        assert "/tcp/0/" in node.p2p
+
+
 def test_a_private_device_knows_its_groups_and_notes(files: Path) -> None:
     found = device((files / "private.device").read_bytes())
     (group,) = found.groups

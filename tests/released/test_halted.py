@@ -13,8 +13,9 @@ from tests.devnet.faults.test_recovery import connected, take_out
 from tests.devnet.scenarios import together
 from tests.devnet.test_upgrading import WAIT_S, assert_one_history, status
 from tests.released.stored_network import unpack
+from tests.released.upgrading import upgrade
 
-pytestmark = [pytest.mark.cluster, pytest.mark.long]
+pytestmark = pytest.mark.cluster
 
 FAILED_HEIGHT = 91
 
@@ -33,7 +34,7 @@ async def follow_the_volume(trader: Trader) -> None:
 
 
 async def test_a_halted_network_goes_on_and_its_pause_ends(cluster: Cluster) -> None:
-    await trio.to_thread.run_sync(cluster.start_nodes)
+    await trio.to_thread.run_sync(upgrade, cluster)
     assert '"event": "block_recovered"' in cluster.log("v0").read_text()
     assert (await status(cluster, "v0"))["paused"] == []
     async with connected(cluster, 0) as alice, connected(cluster, 2) as carol:

@@ -1,4 +1,4 @@
-"""The network of 0.3.0 moves to the third vault, by "A new vault" in the manual on upgrading."""
+"""The network of 0.3.0 upgrades, and moves to the third vault by "A new vault" in the manual."""
 
 import json
 from decimal import Decimal
@@ -18,10 +18,12 @@ from outcry.testing import LocalNode
 from tests.cli.conftest import outcry  # noqa: F401
 from tests.cli.devnet.test_differences import NETWORK_FILE
 from tests.features.tokens.journey import operators
+from tests.released.checks import check_goes_on
 from tests.released.stored_network import unpack
+from tests.released.upgrading import upgrade
 from tests.waiting import wait_until
 
-pytestmark = [pytest.mark.cluster, pytest.mark.long]
+pytestmark = pytest.mark.cluster
 
 DOLLAR = 10**6
 
@@ -86,29 +88,43 @@ def exit_units(run, wallet, token, vault, new):
         return (trader.chain.token_balance(token) - owned) // new.genesis.contracts[token].scale
 
 
-def test_one_trader_moves_to_the_third_vault_and_others_exit(run, tmp_path, monkeypatch):
-    monkeypatch.setattr(cache, "cache_folder", lambda: tmp_path / "cache")
-    stored = unpack("1b100bd", tmp_path)
-    bob, voters = stored.wallet("bob"), operators(tmp_path / "network")
-    with Cluster(tmp_path / "network") as old:
-        state = old.up(Plan())
-        monkeypatch.setenv("OUTCRY_EVM", state.evm)
-        monkeypatch.setenv("OUTCRY_NODE", state.nodes[0].api)
-        carol = Wallet.from_hex(state.traders[2].evm_secret)
-        run("wallet", "deposit", "250", "XOM", wallet=carol)  # beside her stored dollars
+@pytest.fixture(scope="module")
+def stored(tmp_path_factory):
+    return unpack("1b100bd", tmp_path_factory.mktemp("stored"))
 
-        with found_successor(run, state.tokens, voters[0]) as new:
-            new.deposit(voters[0].address, XOM=10_000)
-            for voter in voters:
-                run("vote", "move", new.url, "--genesis", "genesis.json", wallet=voter)
-            assert "outcry move" in run("status")
-            run("withdraw", "5", "USD", "--receive", wallet=carol)  # so a rollup block names it
-            move_and_withdraw(run, carol, new)
 
-            stayed = free(run, bob)["USD"]  # nobody offers to close his stored positions
-            old.stop_nodes()
-            with DevChain(state.evm) as chain:
-                chain.keep_ahead(2 * DAY_S)
-            stake = exit_units(run, voters[1], STAKE_TOKEN, state.vault, new)
-            assert stake > 0.9 * STAKE  # a validator that stalls can be slashed
-            assert exit_units(run, bob, DOLLAR_TOKEN, state.vault, new) >= stayed * DOLLAR
+@pytest.fixture(scope="module", autouse=True)
+def cluster(stored):
+    with Cluster(stored.layout.root) as cluster:
+        cluster.prepare(Plan())
+        upgrade(cluster)
+        yield cluster
+
+
+def test_it_answers_as_stored_and_its_people_trade_and_withdraw(stored):
+    check_goes_on(stored)
+
+
+def test_one_trader_moves_to_the_third_vault_and_others_exit(stored, cluster, run, monkeypatch):
+    monkeypatch.setattr(cache, "cache_folder", lambda: stored.folder / "cache")
+    state, voters = cluster.state, operators(stored.layout.root)
+    monkeypatch.setenv("OUTCRY_EVM", state.evm)
+    monkeypatch.setenv("OUTCRY_NODE", state.nodes[0].api)
+    bob, carol = (Wallet.from_hex(trader.evm_secret) for trader in state.traders[1:3])
+    run("wallet", "deposit", "250", "XOM", wallet=carol)  # beside her stored dollars
+
+    with found_successor(run, state.tokens, voters[0]) as new:
+        new.deposit(voters[0].address, XOM=10_000)
+        for voter in voters:
+            run("vote", "move", new.url, "--genesis", "genesis.json", wallet=voter)
+        assert "outcry move" in run("status")
+        run("withdraw", "5", "USD", "--receive", wallet=carol)  # so a rollup block names it
+        move_and_withdraw(run, carol, new)
+
+        stayed = free(run, bob)["USD"]  # nobody offers to close his stored positions
+        cluster.stop_nodes()
+        with DevChain(state.evm) as chain:
+            chain.keep_ahead(2 * DAY_S)
+        stake = exit_units(run, voters[1], STAKE_TOKEN, state.vault, new)
+        assert stake > 0.9 * STAKE  # a validator that stalls can be slashed
+        assert exit_units(run, bob, DOLLAR_TOKEN, state.vault, new) >= stayed * DOLLAR
