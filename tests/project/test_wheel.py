@@ -2,6 +2,7 @@
 
 import json
 import runpy
+import shutil
 import subprocess
 import sys
 import sysconfig
@@ -22,6 +23,8 @@ pytestmark = pytest.mark.process
 PYPROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())
 STEP_TIMEOUT_S = 600
 SHIPPED = {".py", ".pyi", ".json", ".vy", ".typed", ".toml", ".sql", ".hex", ".c", ".h", ".inc"}
+BUILD = sys.executable, "-m", "build", "--no-isolation"
+COMPILED = "outcry/__compiled__", "outcry/primitives/bn254/__compiled__"
 OFFLINE = {"npm_config_offline": "true"}  # as on a machine that reaches no registry
 
 
@@ -43,10 +46,27 @@ def run(*command: str | Path, cwd: Path, **variables: str) -> str:
 
 
 @pytest.fixture(scope="module")
-def wheel(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Made from the source package, which so is shown to hold all that it needs."""
+def source(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """The source package, unpacked."""
+    out = tmp_path_factory.mktemp("source")
+    run(*BUILD, "--sdist", "--outdir", out, ROOT, cwd=out)
+    (built,) = out.glob("*.tar.gz")
+    run("tar", "-xf", built, cwd=out)
+    return out / built.name.removesuffix(".tar.gz")
+
+
+@pytest.fixture(scope="module")
+def wheel(source: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Made from the source package without a compiler, with what the checkout has compiled.
+
+    Those files are named by the digests of their sources, so they fit only if the package has all.
+    """
     out = tmp_path_factory.mktemp("wheel")
-    run(sys.executable, "-m", "build", "--no-isolation", "--outdir", out, ROOT, cwd=out)
+    for script in ("compile", "kernel"):
+        run(sys.executable, ROOT / "scripts" / script, cwd=out)  # at once after make setup
+    for folder in COMPILED:
+        shutil.copytree(ROOT / folder, source / folder)
+    run(*BUILD, "--wheel", "--outdir", out, source, cwd=out, CC="false")
     (built,) = out.glob("*.whl")
     return built
 
@@ -73,6 +93,15 @@ def environment(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     paths = {sysconfig.get_path("purelib"), sysconfig.get_path("platlib")}
     (site / "dependencies.pth").write_text("\n".join(sorted(paths)) + "\n")
     return folder
+
+
+def test_the_source_package_has_the_scripts_that_build_it(source: Path) -> None:
+    scripts = run("git", "ls-files", "scripts", cwd=ROOT).split()
+    assert [name for name in scripts if not (source / name).exists()] == []
+
+
+def test_the_wheel_is_for_this_platform(wheel: Path) -> None:
+    assert sysconfig.get_platform().replace("-", "_") in wheel.name
 
 
 def test_the_wheel_holds_the_packages_and_nothing_else(contents: set[str]) -> None:
@@ -189,34 +218,6 @@ def test_a_program_beside_files_with_the_names_of_packages_imports_outcry(
         "from outcry import Trader, Wallet\nprint(Trader.__module__)\n"
     )
     assert run(environment / "bin" / "python", "bot.py", cwd=tmp_path) == "outcry.client.trader\n"
-
-
-def test_a_wheel_built_in_the_checkout_reuses_the_compiled_modules(tmp_path: Path) -> None:
-    """The build has no compiler, so it cannot have compiled them again."""
-    run(sys.executable, ROOT / "scripts" / "compile", cwd=tmp_path)  # at once after make setup
-    run(
-        sys.executable,
-        "-m",
-        "build",
-        "--no-isolation",
-        "--wheel",
-        "-o",
-        tmp_path,
-        ROOT,
-        cwd=tmp_path,
-        CC="false",
-    )
-    (built,) = tmp_path.glob("*.whl")
-    assert sysconfig.get_platform().replace("-", "_") in built.name
-    with zipfile.ZipFile(built) as archive:
-        archive.extractall(tmp_path / "site")
-    program = (
-        "import sys; sys.path.insert(0, 'site')\n"
-        "from outcry.exchange.matching import engine; print(engine.__file__)\n"
-    )
-    told = run(sys.executable, "-c", program, cwd=tmp_path)
-    assert told.startswith(str(tmp_path))
-    assert told.strip().endswith(".so")
 
 
 def test_a_clone_can_be_installed_by_its_address(tmp_path: Path) -> None:
