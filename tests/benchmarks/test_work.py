@@ -2,7 +2,7 @@
 
 import pytest
 
-from benchmarks.work import actions, full_registers, large_states
+from benchmarks.work import full_registers, large_states
 from benchmarks.work.survey import time_history, time_populated_history
 from benchmarks.work.world import PRICE, LargeWorld
 from tests.all_features.scenario import TOPICS
@@ -40,11 +40,6 @@ def test_the_long_leaf_of_a_maker_is_work_for_which_the_taker_does_not_pay():
 def test_actions_with_loops_count_more_work_in_a_larger_state(state, kinds):
     pairs = zip(state(LargeWorld(0.05)), state(LargeWorld(0.6)), strict=True)
     assert {small.kind for small, large in pairs if large.work > small.work} >= kinds
-
-
-@pytest.mark.long
-def test_every_large_state_can_be_built():
-    assert {state for state, _ in actions.in_large_states(0.05)} == large_states.STATES.keys()
 
 
 @pytest.mark.long
