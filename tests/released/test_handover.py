@@ -10,6 +10,7 @@ import httpx
 import pytest
 import trio
 
+from benchmarks.orders.networks import with_settings
 from benchmarks.support.releases import check_out
 from outcry.client import Viewer
 from outcry.devnet.cluster import Cluster
@@ -18,7 +19,7 @@ from outcry.devnet.funding import fund, load_accounts
 from outcry.devnet.load import LIFETIME_HEIGHTS, make_envelope
 from outcry.devnet.packs import post_pack
 from outcry.devnet.plan import Plan
-from outcry.devnet.wiring import Wiring
+from outcry.devnet.wiring import PROCESSES_VARIABLE, Wiring
 from outcry.exchange import envelope_id
 from outcry.node.genesis.document import load_genesis
 from outcry.node.upgrade.predecessor import install_predecessor
@@ -58,13 +59,19 @@ def release():
 
 
 @pytest.fixture
-def cluster(tmp_path, release):
-    """Four validators of that release, in a network that it has created."""
+def cluster(tmp_path, release, monkeypatch):
+    """Four validators of that release, in a network that it has created.
+
+    Only the one that is killed has two processes, as an operator's does.
+    """
+    monkeypatch.setenv(PROCESSES_VARIABLE, "1")
     folder = tmp_path / "network"
     subprocess.run([*release.prefix, sys.executable, "-c", CREATE, folder], check=True)
     with Cluster(folder) as made:
         made.prepare(Plan())
         made.rewire(Wiring(commands={node.name: release.prefix for node in made.state.nodes}))
+        config = made.layout.node(KILLED) / "config.toml"
+        config.write_text(with_settings(config.read_text(), ["node.processes=2"]))
         for node in made.state.nodes:
             made.start_node(node.name, wait=False)
         made.wait_all()
