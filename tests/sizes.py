@@ -4,5 +4,5 @@ import os
 
 
 def sized(small, full):
-    """The number of seeds, steps or examples for this run. It never selects a scenario."""
+    """The seeds, steps or examples for this run."""
     return full if os.environ.get("OUTCRY_TEST_FULL") else small
