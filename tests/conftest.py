@@ -54,7 +54,6 @@ PROMTOOL = ROOT / ".extras" / "prometheus" / "usr" / "bin" / "promtool"
 EXTRAS = {
     "anvil": ANVIL,
     "bittytax": ROOT / ".extras" / "bittytax" / "bin" / "bittytax",
-    "etcd": ROOT / ".extras" / "etcd" / "bin" / "etcd",
     "ethereumjs": ROOT / ".extras" / "ethereumjs" / "node_modules" / "@ethereumjs" / "vm",
     "kubo": ROOT / ".extras" / "kubo" / "bin" / "ipfs",
     "postgresql": ROOT / ".extras" / "postgresql" / "bin" / "postgres",
