@@ -16,13 +16,10 @@ import pytest
 from playwright.sync_api import expect
 
 from outcry.devnet.cluster import Cluster
-from outcry.devnet.markets import read_markets
 from outcry.devnet.plan import Plan
 from outcry.testing import local_node
 from tests.page.browser import DESKTOP, NO_CHROMIUM, WAIT_MS, chromium, open_browser, served
 from tests.page.wallet import connect, funded, install
-
-HALTING = "ALERT-USD:band=10%,halt=600000"
 
 expect.set_options(timeout=WAIT_MS)
 
@@ -36,7 +33,7 @@ def pytest_itemcollected(item):
 def validators(tmp_path_factory):
     """Four validators and their chain, shared by the files that need them; leave them running."""
     with Cluster(tmp_path_factory.mktemp("cluster") / "the state") as made:
-        made.up(Plan(validators=4, traders=0, markets=read_markets([HALTING])))
+        made.up(Plan(validators=4, traders=0))
         yield made
 
 
@@ -50,7 +47,7 @@ def cluster(request, tmp_path_factory):
         yield request.getfixturevalue("validators")
     else:
         folder = tmp_path_factory.mktemp("network")
-        with local_node(folder, markets=[HALTING], vault=True, realtime=True):
+        with local_node(folder, vault=True, realtime=True):
             yield Cluster(folder)
 
 
