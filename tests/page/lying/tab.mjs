@@ -2,10 +2,10 @@
 
 import { readFileSync } from "node:fs";
 import { createRequire, registerHooks } from "node:module";
-import { createInterface } from "node:readline";
 import { parseUnits } from "../../../web/protocol/src/index.ts";
 import { developmentWallet } from "../../../web/protocol/src/vault/development.ts";
 import { readOnly } from "../../../web/protocol/src/vault/index.ts";
+import { receive, send } from "./channel.mjs";
 
 const SOURCES = new URL("../../../web/src/", import.meta.url).href;
 const { transformSync } = createRequire(SOURCES)("esbuild");
@@ -42,12 +42,12 @@ registerHooks({
 
 let tabs = 0;
 
-/** Make one of the `calls` for each line of stdin, in a new tab, and print what it has thrown. */
+/** Make one of the `calls` for each message, in a new tab, and answer with what it has thrown. */
 export async function serve(calls) {
   // In a browser an error in the background ends nothing.
   for (const event of ["uncaughtException", "unhandledRejection"]) process.on(event, () => {});
-  for await (const line of createInterface({ input: process.stdin })) {
-    console.log(JSON.stringify(await inTab(calls, JSON.parse(line)).then(() => "", describe)));
+  for (let told = await receive(); told; told = await receive()) {
+    send(await inTab(calls, told).then(() => "", describe));
   }
 }
 

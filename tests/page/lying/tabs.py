@@ -5,10 +5,13 @@ import subprocess
 from contextlib import contextmanager
 from pathlib import Path
 
+from outcry.privacy.statements import TRANSACTION
+from tests.client.notes.pool_network import Forger
 from tests.lying.judge import Grant
 from tests.lying.proxy import honest
-from tests.page.test_vault import NODE
+from tests.page.wallets.packages import NODE
 
+HERE = Path(__file__).parent
 TEMPORARY_S = 900 + 86_400  # a development node may be a day ahead
 WAIT_MS = {True: 60_000, False: 1_000}  # for the page to come up, by whether the stream is honest
 
@@ -43,17 +46,24 @@ class Tabs:
             "pace": pace,
         }
         liar.script = script
-        print(json.dumps(told), file=self._process.stdin, flush=True)
-        failure = json.loads(self._process.stdout.readline())
+        said = self._exchange(told)
+        while isinstance(said, dict):  # forger.mjs asks for a proof
+            proof = Forger().prove(TRANSACTION, list(map(int, said["claim"])), None)
+            said = self._exchange("0x" + proof.hex())
         liar.script = honest
-        return failure
+        return said
+
+    def _exchange(self, message):
+        print(json.dumps(message), file=self._process.stdin, flush=True)
+        return json.loads(self._process.stdout.readline())
 
 
 @contextmanager
 def open_tabs(script, liar):
     """Run a script of this folder, for the duration of a `with` block."""
     pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
-    with subprocess.Popen([NODE, Path(__file__).with_name(script)], text=True, **pipes) as process:
+    command = [NODE, "--import", HERE / "forger.mjs", HERE / script]
+    with subprocess.Popen(command, text=True, **pipes) as process:
         try:
             yield Tabs(process, liar)
         finally:

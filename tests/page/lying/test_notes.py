@@ -56,7 +56,7 @@ def test_seeded_lies_cost_a_shielding_nothing_beyond_its_amount(liar, tabs, wall
             assert judge.close(case) == [], (seed, list(lies.told))
 
 
-@pytest.mark.parametrize("is_passed_on", sized([True], [True, False]))
+@pytest.mark.parametrize("is_passed_on", [True, False])
 def test_a_private_payment_is_made_once_whatever_its_relayer_says(node, tabs, wallet, is_passed_on):
     hide = Hider(is_passed_on=is_passed_on)
     with Trader.connect(node.url, node.wallet(USD=1)) as other:

@@ -1,6 +1,7 @@
 """The page's private withdrawals, loans and funds, and its leaving dialog, through a lying node."""
 
 from collections import Counter
+from contextlib import contextmanager
 
 import pytest
 
@@ -26,11 +27,11 @@ SPENDS = {
     "unshield": (["pay"], Kind.WITHDRAWN, 10 * USD),
     "lend": (["loan", "lend", "100"], Kind.LENT, 100 * USD),
     "redeem": (["loan", "redeem", "50"], Kind.REDEEMED, 50 * USD),
-    "open a loan": (["loan", "open", ""], Kind.OPENED, 0),
     "add collateral": (["loan", "add", "0.1"], Kind.PLEDGED, ETH // 10),
     "borrow": (["loan", "borrow", "20"], Kind.BORROWED, 20 * USD),
     "repay": (["loan", "repay", "10"], Kind.REPAID, 10 * USD),
     "take out": (["loan", "takeOut", "0.05"], Kind.TAKEN_OUT, ETH // 20),
+    "open a loan": (["loan", "open", ""], Kind.OPENED, 0),
     "buy shares": (["shares", "buy"], Kind.BOUGHT, SHARES),
     "redeem shares": (["shares", "redeem"], Kind.REDEEMED, SHARES),
 }
@@ -53,12 +54,27 @@ def tabs(liar):
         yield opened
 
 
-@pytest.fixture
-def ann(liar, tabs):
+@contextmanager
+def borrower(liar, tabs, *parts):
     """A trader of the SDK with notes, lent money and a loan, whose keys the page has too."""
-    with person.invested(liar.node, person.notes, person.loans, person.other_lender) as trader:
+    with person.invested(liar.node, person.notes, person.loans, *parts) as trader:
         assert tabs.call(trader.wallet, ["enable"]) == ""
         assert tabs.call(trader.wallet, ["unlock", spending_key_of(trader.wallet).text()]) == ""
+        yield trader
+
+
+@pytest.fixture(scope="module")
+def ann(liar, tabs):
+    """A borrower who has notes enough for all tests that leave her something."""
+    with borrower(liar, tabs, person.other_lender) as trader:
+        for token in "USD", "XOM":
+            trader.confirm(trader.notes.shield(token, 10_000))
+        yield trader
+
+
+@pytest.fixture
+def leaver(liar, tabs):
+    with borrower(liar, tabs, person.other_lender) as trader:
         yield trader
 
 
@@ -69,19 +85,19 @@ def seeded(liar, seed):
 @pytest.mark.parametrize("name", SPENDS)
 def test_notes_are_spent_once_and_as_meant_after_any_lies(liar, tabs, ann, name):
     (words, kind, units), private = SPENDS[name], ann.notes.wallet(ann.wallet)
-    hiders = [Hider(is_passed_on=one) for one in sized([True], [True, False])]
-    for script in *hiders, *(seeded(liar, f"{name} {seed}") for seed in range(sized(1, 4))):
+    hider = Hider()
+    for script in hider, *(seeded(liar, f"{name} {seed}") for seed in range(sized(1, 4))):
         if name == "redeem shares":
             assert tabs.call(ann.wallet, ["shares", "buy"], pace=1) == ""
             liar.node.advance(ROOT_AGE_S, step=5)
         known = len(private.history())
-        if tabs.call(ann.wallet, words, script, has_stream=script in hiders, pace=1):
+        if tabs.call(ann.wallet, words, script, has_stream=script is hider, pace=1):
             assert tabs.call(ann.wallet, words, pace=1) == ""
         for request in getattr(script, "held", []):
             assert request.forward().json()["error"]["code"] == "E124"
         new = private.history()[:-known]
         assert [one.units for one in new if one.kind is kind] == [pytest.approx(units, rel=0.01)]
-    assert all(one.held for one in hiders)
+    assert hider.held
 
 
 def test_a_ticket_is_taken_and_cancelled_once_whatever_a_node_says(liar, tabs, ann):
@@ -110,25 +126,34 @@ def test_a_false_index_cannot_enlarge_a_loan(tabs, ann):
     assert "interest index" in failure
 
 
-def test_leaving_pays_no_surcharge_that_its_plan_has_not_shown(liar, tabs, ann):
+def test_leaving_pays_no_surcharge_that_its_plan_has_not_shown(liar, tabs, leaver):
     def charge(loans):
         for asset in loans["pledges"]:
             asset["take_out_surcharge"] = 4 * ETH // 10 if liar.captured else 0
 
     liar.captured.clear()
-    failure = tabs.call(ann.wallet, ["leaveAll"], changing("/v1/loans", charge), pace=1)
-    history = ann.notes.wallet(ann.wallet).history()
+    failure = tabs.call(leaver.wallet, ["leaveAll"], changing("/v1/loans", charge), pace=1)
+    history = leaver.notes.wallet(leaver.wallet).history()
     assert [one.fee for one in history if one.kind is Kind.TAKEN_OUT] == []
     assert "surcharge" in failure
 
 
-def test_leaving_moves_all_private_money_to_its_owner_after_any_lies(liar, tabs, ann):
-    private = ann.notes.wallet(ann.wallet)
+def test_leaving_moves_all_private_money_to_its_owner_after_any_lies(liar, tabs, leaver):
+    private = leaver.notes.wallet(leaver.wallet)
     for script in seeded(liar, "leave"), Hider():
-        tabs.call(ann.wallet, ["leaveAll"], script, has_stream=False, pace=1)
+        tabs.call(leaver.wallet, ["leaveAll"], script, has_stream=False, pace=1)
         liar.deliver_all()
-    assert tabs.call(ann.wallet, ["leaveAll"], pace=1) == ""
+    assert tabs.call(leaver.wallet, ["leaveAll"], pace=1) == ""
     moved = [one for one in private.history() if one.kind in (Kind.WITHDRAWN, Kind.PAID)]
-    assert {one.account for one in moved} == {ann.address}
-    assert [one.what for one in ann.plan_withdraw_all().steps if one.place != "transit"] == []
-    assert ann.withdrawals_to_others() == []
+    assert {one.account for one in moved} == {leaver.address}
+    assert [one.what for one in leaver.plan_withdraw_all().steps if one.place != "transit"] == []
+    assert leaver.withdrawals_to_others() == []
+
+
+@pytest.mark.parametrize("node", ["the only lender"], indirect=True)
+def test_a_part_of_the_lent_money_repays_the_loan_that_holds_the_rest(liar, tabs):
+    with borrower(liar, tabs) as trader:
+        person.keep_too_little_to_repay(trader)
+        assert tabs.call(trader.wallet, ["leaveAll"], pace=1) == ""
+        left = trader.plan_withdraw_all()
+    assert {one.place for one in (*left.steps, *left.waiting)} & {"loan", "lending"} == set()

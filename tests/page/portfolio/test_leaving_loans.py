@@ -15,7 +15,6 @@ from tests.people import person
 
 REPAY, REDEEM = "Repay loan", "Redeem the lent money"
 REPAYMENT_PROOFS = 12  # whose fees the page sets aside
-PROOFS_MS = 30 * WAIT_MS  # for all proofs that the browser makes
 
 
 def private_plan(page, ann):
@@ -59,18 +58,3 @@ def test_a_loan_that_the_account_covers_is_repaid_before_a_redemption_that_may_f
         cost = REPAYMENT_PROOFS * pool.carrier.fees[token] + pool.tokens[token].fee  # shielding
         step = dialog.get_by_role("listitem").filter(has_text=f"{REPAY} 2")
         expect(step).to_contain_text(f"costs {cost / 10**6:g} USD")
-
-
-@pytest.mark.parametrize("node", ["the only lender"], indirect=True)
-def test_a_part_of_the_lent_money_repays_the_loan_that_holds_the_rest(node, cluster, sign_in):
-    wallet = BrowserWallet(cluster.layout)
-    parts = person.notes, person.loans
-    with person.invested(node, *parts, wallet=Wallet.from_hex(wallet.secret)) as ann:
-        person.keep_too_little_to_repay(ann)
-        dialog = private_plan(sign_in(wallet=wallet, path="#/portfolio"), ann)
-        expect_order(dialog, REDEEM, REPAY, REDEEM)
-        press(dialog, "Confirm and withdraw")
-        expect(dialog.get_by_role("status")).to_be_visible(timeout=PROOFS_MS)
-        assert dialog.get_by_role("alert").all_inner_texts() == []
-        left = ann.plan_withdraw_all()
-        assert {one.place for one in (*left.steps, *left.waiting)} & {"loan", "lending"} == set()
