@@ -2,13 +2,17 @@
 
 import os
 import re
+import shutil
+from unittest.mock import patch
 
 import pytest
 from playwright.sync_api import expect
 
 from outcry import Wallet
+from outcry.chat import stamps
 from outcry.client.synchronous import Trader
-from tests.page.browser import NO_CHROMIUM, chromium, open_browser, serious_faults
+from tests.page.browser import NO_CHROMIUM, chromium, open_browser, serious_faults, served
+from tests.page.loading.weight import PAGE
 from tests.page.test_private import (
     address_to,
     button,
@@ -22,9 +26,8 @@ from tests.page.test_private import (
 from tests.page.wallet import connect, funded_many, install
 from tests.sizes import sized
 
-pytestmark = pytest.mark.realtime
-
 CALLERS = sized(3, 6)  # the 60 streams of six need a machine on which little else runs
+FEW_TRIES = 2  # for the stamp of a message
 JOINING_MS = 150_000  # the page itself gives each link 120 s to connect
 SWITCHES = (
     "--use-fake-device-for-media-stream=fps=5",
@@ -65,8 +68,26 @@ def browser():
         yield opened
 
 
-def enter(visit, wallet, node=0):
-    page = visit(node, before=lambda page: (install(page, wallet), page.add_init_script(WATCH)))
+@pytest.fixture(scope="module")
+def address_of(cluster, tmp_path_factory):
+    """A copy of the page whose stamps take next to no work, and a node that accepts them.
+
+    Each signal of a call needs a stamp. With real ones, a busy machine sends its heartbeats and
+    offers after the others have stopped waiting for them.
+    """
+    folder = shutil.copytree(PAGE, tmp_path_factory.mktemp("calls") / "page")
+    usual = f"={stamps.STAMP_TRIES}n,"
+    [stamping] = [file for file in folder.glob("*.js") if usual in file.read_text()]
+    stamping.write_text(stamping.read_text().replace(usual, f"={FEW_TRIES}n,"))
+    with (
+        patch.object(stamps, "_BOUND", 2**64 // FEW_TRIES),
+        served(folder, [cluster.state.nodes[0].api]) as url,
+    ):
+        yield lambda _: url
+
+
+def enter(visit, wallet):
+    page = visit(before=lambda page: (install(page, wallet), page.add_init_script(WATCH)))
     connect(page)
     show_direct(page)
     return page
@@ -91,7 +112,7 @@ def sees_and_hears(page, others):
 
 def test_two_people_see_and_hear_each_other_after_the_warning(visit, cluster):
     wallets = funded_many(cluster.layout, 2, {"USD": 100})
-    ann, bob = enter(visit, wallets[0]), enter(visit, wallets[1], node=-1)
+    ann, bob = (enter(visit, wallet) for wallet in wallets)
     address_to(ann, wallets[1].address)
     say(ann, "shall we talk?")
     press(bob, "Accept")
