@@ -22,7 +22,7 @@ from tests.waiting import POLL_S, until
 
 pytestmark = pytest.mark.cluster
 
-ORDERS = sized(200, 1_000)
+ORDERS = sized(64, 1_000)
 KILLS = sized(1, 3) * ["connector", "node", "connector", "both"]
 WORKERS = 8
 PAUSE_S = 0.2

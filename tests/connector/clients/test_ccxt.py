@@ -1,4 +1,7 @@
-"""ccxt's own tests of its structures, for the methods that the connector serves."""
+"""ccxt's own tests of its structures, for the methods that the connector serves.
+
+They run on futures, which have the most methods. freqtrade uses ccxt on a spot market.
+"""
 
 import json
 import re
@@ -12,8 +15,6 @@ REST = [
     *("fetch_ticker", "fetch_tickers", "fetch_last_prices", "fetch_trades", "fetch_ohlcv"),
     *("fetch_order_book", "fetch_l2_order_book", "fetch_balance", "fetch_my_trades"),
     *("create_order", "fetch_orders", "fetch_open_orders", "fetch_closed_orders"),
-]
-FUTURES_REST = [
     *("fetch_positions", "fetch_funding_rate_history", "fetch_ledger", "fetch_leverage_tiers"),
     *("fetch_market_leverage_tiers", "fetch_margin_mode", "fetch_margin_modes"),
 ]
@@ -21,8 +22,8 @@ PRO = [
     *("watch_ticker", "watch_tickers", "watch_bids_asks", "watch_ohlcv", "watch_ohlcv_for_symbols"),
     *("watch_trades", "watch_trades_for_symbols", "watch_order_book"),
     *("watch_order_book_for_symbols", "watch_balance", "watch_orders", "watch_my_trades"),
+    "watch_positions",
 ]
-NO_TIME = dict.fromkeys(("timestamp", "datetime"), "Binance's snapshot of a spot book has no time")
 NOT_PARSED = dict.fromkeys(
     ("account", "before", "after", "status", "fee"), "ccxt's parser for Binance always sets None"
 ) | {"type": "ccxt's parser writes 'commission', which its test does not know"}
@@ -30,18 +31,8 @@ NOT_STREAMED = dict.fromkeys(
     ("notional", "markPrice", "leverage", "collateral", "percentage"),
     "Binance's ACCOUNT_UPDATE lacks it",
 )
-PLANS = {  # `skipped` has the checks of single fields that are left out, each with its reason
-    "spot": {
-        "rest": REST,
-        "pro": PRO,
-        "skipped": {name: NO_TIME for name in REST + PRO if "order_book" in name},
-    },
-    "futures": {
-        "rest": REST + FUTURES_REST,
-        "pro": [*PRO, "watch_positions"],
-        "skipped": {"fetch_ledger": NOT_PARSED, "watch_positions": NOT_STREAMED},
-    },
-}
+SKIPPED = {"fetch_ledger": NOT_PARSED, "watch_positions": NOT_STREAMED}
+"""The checks of single fields that are left out, each with its reason."""
 BROKEN = {  # tests that cannot pass in Python, and how they fail
     # It expects a dict of a method that returns a list. load_markets checks the same markets.
     "fetch_markets": "AssertionError('binance fetchMarkets must return a dict.",
@@ -50,34 +41,29 @@ BROKEN = {  # tests that cannot pass in Python, and how they fail
     # It adds a number to a string, and expects a futures account to hold the base asset. The
     # program's `order_life` takes its place.
     "create_order": ("TypeError('can only concatenate str", "KeyError('free')"),
+    # Binance's ACCOUNT_UPDATE has no free balance, which this test expects of every update.
+    "watch_balance": "AssertionError('free is undefined",
 }
-# Binance's ACCOUNT_UPDATE has no free balance, which this test expects of every update.
-FUTURES_BROKEN = BROKEN | {"watch_balance": "AssertionError('free is undefined"}
 
 
-@pytest.mark.parametrize(
-    ("kind", "option", "symbol", "market"),
-    [("spot", "", "XOM/USD", "XOM-USD"), ("futures", "--futures", "XOM/USD:USD", "XOM-PERP")],
-    ids=list(PLANS),
-)
-def test_ccxt_passes_its_own_tests(terminal, owner, kind, option, symbol, market):
-    plan = PLANS[kind]
+def test_ccxt_passes_its_own_tests(terminal, owner):
+    plan = {"rest": REST, "pro": PRO, "skipped": SKIPPED}
     (terminal.folder / "plan.json").write_text(json.dumps(plan))
     terminal.start_connector()
-    terminal.run(f"outcry connector settings ccxt {option} > ccxt.json")
-    terminal.run(f'python "$PROGRAMS/ccxt_structures.py" {symbol}')
+    terminal.run("outcry connector settings ccxt --futures > ccxt.json")
+    terminal.run('python "$PROGRAMS/ccxt_structures.py" XOM/USD:USD')
     report = json.loads((terminal.folder / "outcomes.json").read_text())
 
-    outcomes, broken = report["outcomes"], BROKEN if kind == "spot" else FUTURES_BROKEN
-    assert len(outcomes) == 2 * len(plan["rest"]) + len(plan["pro"]) + 5  # of the program itself
+    outcomes = report["outcomes"]
+    assert len(outcomes) == 2 * len(REST) + len(PRO) + 5  # of the program itself
     unexpected = {
         name: outcome
         for name, outcome in outcomes.items()
-        if outcome != "passed" and not outcome.startswith(broken.get(name.split()[1], ()))
+        if outcome != "passed" and not outcome.startswith(BROKEN.get(name.split()[1], ()))
     }
     assert unexpected == {}
     addresses = json.dumps([report["urls"][name] for name in ("api", "test", "demo")])
     assert set(re.findall(r'://([^/"]+)', addresses)) == {"127.0.0.1:9100"}
-    rates = owner.rates(market)[0]
+    rates = owner.rates("XOM-PERP")[0]
     assert report["market"]["maker"] == rates.maker_ppm / 1e6
     assert report["market"]["taker"] == rates.taker_ppm / 1e6

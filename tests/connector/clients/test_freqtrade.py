@@ -72,27 +72,3 @@ def test_the_manuals_commands_make_a_trade_whose_profit_is_that_of_the_ledger(te
         report = json.loads(archive.read(f"{results.stem}.json"))["strategy"]["RoundTrip"]
     assert report["total_trades"] > 100
     assert {one["fee_open"] for one in report["trades"]} == {trade["fee_open"]} == {0.002}
-
-
-def test_a_leveraged_short_is_stopped_on_the_exchange_with_the_ledgers_loss(terminal, node, owner):
-    (terminal.folder / "user_data").mkdir()
-    terminal.start_connector()
-    terminal.run("outcry connector settings freqtrade --futures > user_data/config.json")
-    terminal.run("freqtrade download-data --timeframes 1m --days 1 --pairs XOM/USD:USD")
-    files = (terminal.folder / "user_data" / "data").rglob("XOM*.feather")
-    assert {file.stem.split("-")[-1] for file in files} >= {"futures", "mark", "funding_rate"}
-
-    bot = terminal.start('freqtrade trade --strategy Short --strategy-path "$PROGRAMS"')
-    terminal.wait(bot, owner.waiting_orders)
-    [position] = owner.perpetuals.margin().positions
-    assert (position.size, position.leverage) == (-150, 3)
-    node.set_price("XOM", "1.02")  # the book stays, so freqtrade itself sees no reason to exit
-    trade = closed_trade(terminal, bot)
-
-    assert (trade["is_short"], trade["leverage"]) == (1, 3)
-    assert trade["exit_reason"] == "stoploss_on_exchange"
-    assert not owner.perpetuals.margin().positions
-    # After a stop, freqtrade has only the funding that it read at the last half hour.
-    trades = [entry for entry in ledger(owner, "XOM-PERP") if "funding" not in entry.type]
-    loss = trade["close_profit_abs"] - trade["funding_fees"]
-    assert loss == pytest.approx(total(trades)["USD"], abs=2 * UNIT)

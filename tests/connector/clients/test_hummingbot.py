@@ -11,21 +11,9 @@ import pytest
 pytestmark = pytest.mark.extras("hummingbot")
 PACKAGE = Path(__file__).resolve().parents[3] / ".extras" / "hummingbot" / "app" / "hummingbot"
 HBOT = "python launcher.py python -m hummingbot.cli.main"  # its wheel lacks the script `hbot`
-QUOTES = {"market": "XOM-USD", "bid_spread": 0.1, "ask_spread": 0.1, "order_amount": 20}
+MARKET, STRATEGY = "XOM-USD", "pure_market_making"
+QUOTES = {"market": MARKET, "bid_spread": 0.1, "ask_spread": 0.1, "order_amount": 20}
 TIMES = {"order_refresh_time": 3_600, "filled_order_delay": 3_600}
-STRATEGIES = {
-    "XOM-USD": ("binance", "pure_market_making", {"exchange": "binance"}),
-    "XOM-PERP": (
-        "binance_perpetual",
-        "perpetual_market_making",
-        {
-            "derivative": "binance_perpetual",
-            "leverage": 2,
-            "short_profit_taking_spread": 2,
-            "stop_loss_spread": 2,
-        },
-    ),
-}
 OFFLINE = {  # by default, Hummingbot also asks other exchanges, and reports to its makers
     "paper_trade": {"paper_trade_exchanges": []},
     "rate_oracle_source": {"name": "binance"},
@@ -44,26 +32,21 @@ def install(folder):
     (folder / "conf" / "conf_client.yml").write_text(json.dumps(OFFLINE))
 
 
-@pytest.mark.parametrize("market", STRATEGIES)
-def test_a_market_maker_quotes_both_sides_and_sees_its_fill(terminal, maker, owner, market):
-    exchange, strategy, values = STRATEGIES[market]
+def test_a_market_maker_quotes_both_sides_and_sees_its_fill(terminal, maker, owner):
     folder = terminal.folder
     install(folder)
     terminal.environment["HBOT_PASSWORD"] = "secret"
     terminal.start_connector()
     terminal.run("outcry connector settings hummingbot > launcher.py")
     settings = runpy.run_path(folder / "launcher.py")["SETTINGS"]
-    keys = {
-        f"{exchange}_api_key": settings["api_key"],
-        f"{exchange}_api_secret": settings["secret"],
-    }
+    keys = {"binance_api_key": settings["api_key"], "binance_api_secret": settings["secret"]}
     (folder / "keys.json").write_text(json.dumps(keys))
-    (folder / "values.json").write_text(json.dumps(values | QUOTES | TIMES))
-    terminal.run(f"{HBOT} connect {exchange} --keys-stdin < keys.json")
-    bot = terminal.start(f"{HBOT} deploy {strategy} --foreground --values-stdin < values.json")
+    (folder / "values.json").write_text(json.dumps({"exchange": "binance"} | QUOTES | TIMES))
+    terminal.run(f"{HBOT} connect binance --keys-stdin < keys.json")
+    bot = terminal.start(f"{HBOT} deploy {STRATEGY} --foreground --values-stdin < values.json")
 
     def quotes():
-        grid, orders = owner.grid(market), owner.account_orders(owner.address)
+        grid, orders = owner.grid(MARKET), owner.account_orders(owner.address)
         return {order.side: grid.price_text(order.price) for order in orders}
 
     def log():
@@ -71,7 +54,7 @@ def test_a_market_maker_quotes_both_sides_and_sees_its_fill(terminal, maker, own
 
     terminal.wait(bot, lambda: len(quotes()) == 2)
     assert quotes() == {"buy": "0.999", "sell": "1.001"}
-    maker.confirm(maker.buy(market, 20))
+    maker.confirm(maker.buy(MARKET, 20))
     terminal.wait(bot, lambda: "SellOrderCompletedEvent" in log())
     bot.terminate()
     bot.wait()

@@ -1,4 +1,4 @@
-"""Runs tests from ccxt's wheel on one market, and writes each outcome to outcomes.json.
+"""Runs tests from ccxt's wheel on one futures market, and writes each outcome to outcomes.json.
 
 They are named one by one, because ccxt's own runner also contacts outside hosts.
 """
@@ -67,18 +67,13 @@ async def other_methods(exchange):
     def call(name, *arguments):
         return settled(getattr(exchange, name)(*arguments))
 
-    is_futures = exchange.market(SYMBOL)["swap"]
-    algo = {"trigger": True} if is_futures else {}
+    algo = {"trigger": True}
     stop = await call("create_order", SYMBOL, "market", "buy", 5, None, {"stopLossPrice": 1.04})
     assert (await call("fetch_order", stop["id"], SYMBOL, algo))["triggerPrice"] == 1.04
     await call("cancel_all_orders", SYMBOL, algo)
     assert await call("fetch_open_orders", SYMBOL, None, None, algo) == []
     assert (await call("fetch_bids_asks", [SYMBOL]))[SYMBOL]["ask"] == 1.002
     assert (await call("transfer", "USD", 1, "spot", "linear"))["id"]
-    if not is_futures:
-        bought = await call("create_market_buy_order_with_cost", SYMBOL, 100)
-        assert 99.9 < bought["cost"] <= 100, bought
-        return
     order = {"symbol": SYMBOL, "type": "limit", "side": "buy", "amount": 5, "price": 0.97}
     ids = [one["id"] for one in await call("create_orders", [order, order])]
     assert [one["status"] for one in await call("cancel_orders", ids, SYMBOL)] == ["canceled"] * 2

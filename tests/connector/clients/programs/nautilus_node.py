@@ -34,7 +34,7 @@ class Reporter(Strategy):
         self.should_trade = False
         instrument, orders = self.cache.instrument(MARKET), self.order_factory
         size, price = instrument.make_qty, instrument.make_price
-        trigger = TriggerType.MARK_PRICE if "PERP" in MARKET.value else TriggerType.DEFAULT
+        trigger = TriggerType.MARK_PRICE
         for order in (
             orders.market(MARKET, OrderSide.BUY, size(20)),
             orders.limit(MARKET, OrderSide.BUY, size(30), price(0.999)),
