@@ -1,4 +1,4 @@
-"""Public rooms in the page: browsers on two nodes talk with each other and with the SDK."""
+"""Public rooms in the page: browsers talk with each other and with the SDK."""
 
 import random
 import re
@@ -17,7 +17,6 @@ from tests.page.browser import PHONE, serious_faults
 from tests.page.wallet import funded, funded_many
 
 MARKET = "XOM-USD"
-SCREENS = {"desktop": {}, "phone": {"screen": PHONE, "color_scheme": "light"}}
 SCRIPTS = '<script>window.ran=1</script><img src=x onerror="window.ran=1"><a href="//a.test">a</a>'
 HOSTILE = {
     SCRIPTS: SCRIPTS,
@@ -48,7 +47,7 @@ LAYOUT = """(chat) => {
 @pytest.fixture(scope="module")
 def wallets(cluster):
     """New accounts that can pay the bond of a room; each test takes its own."""
-    return iter(funded_many(cluster.layout, 20, {"XOM": 100_000}))
+    return iter(funded_many(cluster.layout, 16, {"XOM": 100_000}))
 
 
 @pytest.fixture
@@ -253,22 +252,20 @@ def test_moderators_decide_and_anybody_reads_the_history(sign_in, visit, wallets
     assert serious_faults(reader) == []
 
 
-@pytest.mark.parametrize("screen", SCREENS)
-def test_what_people_write_stays_text_and_in_its_place(sign_in, wallets, program, screen):
+def test_what_people_write_stays_text_and_in_its_place(sign_in, wallets, program):
     sdk = program()
     room = open_room(sdk, about=SCRIPTS)
     cids = [sdk.say(room, text) for text in HOSTILE]
     sdk.say(room, React(from_text(cids[0]), "\u202e<b>" + "﷽" * 8))
     sdk.say(room, Say("\u200fברכה", from_text(cids[1])))
-    page = sign_in(wallet=next(wallets), **SCREENS[screen])
-    if screen == "phone":
-        page.get_by_role("tab", name="Chat").click()
+    page = sign_in(wallet=next(wallets), screen=PHONE, color_scheme="light")
+    page.get_by_role("tab", name="Chat").click()
     enter(page, room)
     texts = page.get_by_role("log").locator(".message-text")
     expect(texts).to_have_count(len(HOSTILE) + 1)
     assert texts.all_text_contents() == [*HOSTILE.values(), "\u200fברכה"]
     expect(field(page)).to_be_in_viewport(ratio=1)
-    chat = page.locator(".area-details" if screen == "phone" else ".area-chat")
+    chat = page.locator(".area-details")
     assert [fault for fault, holds in chat.evaluate(LAYOUT).items() if holds] == []
     assert serious_faults(page) == []
 

@@ -1,6 +1,5 @@
 """The order button says what is signed, and nothing that was typed is dropped or carried over."""
 
-import pytest
 from playwright.sync_api import expect
 
 from tests.page.intent.conftest import MARKET, PATH
@@ -8,40 +7,26 @@ from tests.page.test_positions import written
 from tests.page.trading import Form, cell, press, rows
 
 
-@pytest.fixture
-def page(sign_in, wallet, mark):
-    """A stop order stands in the form."""
+def test_a_stop_stays_a_stop_and_leaves_the_form_with_its_order(sign_in, wallet, owner, mark):
     page = sign_in(wallet=wallet, path=PATH)
     form = Form(page)
     form.choose("Market")
     press(form.element, "More")
     form.fill(trigger=str(mark + 100), size="1")
-    return page
 
-
-def test_a_stop_stays_a_stop_if_more_is_folded(page, owner, mark):
-    form = Form(page)
-    press(form.element, "More")
-    expect(form.send).to_have_text(f"Buy ETH if ≥ {written(mark + 100)} 1.000 at the market")
-    form.place()
-    expect(cell(rows(page, "Orders"), "Status")).to_have_text("Waiting")
-    assert owner.perpetuals.position(MARKET) is None
-
-
-def test_a_stop_is_not_sent_as_an_isolated_order(page, owner):
-    form = Form(page)
     form.choose("Isolated")
     expect(form.element).to_contain_text("An isolated order cannot have a stop trigger")
     form.send.click()
     form.choose("Cross")
+
+    press(form.element, "More")  # folds it
+    expect(form.send).to_have_text(f"Buy ETH if ≥ {written(mark + 100)} 1.000 at the market")
     form.place()
     expect(cell(rows(page, "Orders"), "Status")).to_have_text(["Waiting"])
+    assert owner.perpetuals.position(MARKET) is None
     assert len(owner.accounts()) == 1
 
-
-def test_triggers_and_exits_leave_the_form_with_their_order(page, mark):
-    form = Form(page)
-    form.place()
+    press(form.element, "More")
     expect(form.field("Stop trigger")).to_have_value("")
     form.fill(size="1", take_profit=str(mark + 200), stop_loss=str(mark - 200))
     exits = f"TP {written(mark + 200)} · SL {written(mark - 200)}"
