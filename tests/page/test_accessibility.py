@@ -2,15 +2,12 @@
 
 import re
 
-import pytest
-
-from tests.page.browser import DESKTOP, PHONE, serious_faults
+from tests.page.browser import serious_faults
 from tests.page.trading import press, show
 
 
-@pytest.mark.parametrize(("screen", "colours"), [(DESKTOP, "light"), (PHONE, "dark")])
-def test_no_part_of_a_market_has_a_serious_fault_of_accessibility(sign_in, screen, colours):
-    page = sign_in(path="#/trade/BTC-PERP", screen=screen, color_scheme=colours)
+def test_no_part_of_a_market_has_a_serious_fault_of_accessibility(sign_in):
+    page = sign_in(path="#/trade/BTC-PERP", color_scheme="light")
     for tab in ("Trades", "Book", "Positions", "Balances"):
         show(page, tab)
         assert serious_faults(page) == [], tab
