@@ -1,7 +1,5 @@
 """`outcry lend` and `outcry loan`, as people type them, on a network of one validator."""
 
-import json
-from contextlib import contextmanager
 from functools import partial
 
 import httpx
@@ -11,8 +9,6 @@ import trio
 from outcry.client import Viewer, Wallet
 from outcry.devnet.plan import Plan
 from outcry.devnet.traders import open_traders
-from outcry.devnet.wiring import Wiring
-from outcry.features.notes.client import cache, keys
 from outcry.features.notes.client.faults import (
     AmountUnfit,
     NoSuchPosition,
@@ -23,56 +19,40 @@ from outcry.features.notes.client.faults import (
 from outcry.features.notes.client.relayers import NodeRelayer
 from outcry.node.api.application import DOCUMENT
 from outcry.node.api.route import JSON
-from tests.client.notes.pool_network import Forger
 from tests.devnet.conftest import new_cluster
 from tests.devnet.scenarios import ETH, move, until
 from tests.devnet.test_joining import quiet
 from tests.node.api.api_promise import LOAN_PATHS, breaches
 
-pytestmark = pytest.mark.process
+pytestmark = [pytest.mark.process, pytest.mark.usefixtures("_forged_proofs")]
 
 
-@contextmanager
-def one_validator(tmp_path_factory, command=()):
-    """The `command` stands in front of the node's."""
+@pytest.fixture
+def cluster(tmp_path_factory):
     with new_cluster(tmp_path_factory) as made:
         made.prepare(Plan(validators=1, traders=0))
         with (made.layout.node("v0") / "config.toml").open("a") as file:
             file.write("[timing]\nidle_interval_ms = 10\n")  # so that signatures come sooner
-        made.rewire(Wiring(commands={"v0": command}))
         made.start_nodes()
         made.wait_all()
         yield made
 
 
 @pytest.fixture
-def cluster(tmp_path_factory):
-    with one_validator(tmp_path_factory) as made:
-        yield made
-
-
-@pytest.fixture
-def run(cluster, outcry, monkeypatch, tmp_path):
-    """The command for a wallet that has USD and ETH; its own proofs cost nothing."""
+def run(cluster, command, monkeypatch):
+    """The command for a wallet that has USD and ETH."""
     monkeypatch.setenv("OUTCRY_NODE", cluster.node("v0").api)
-    monkeypatch.setattr(cache, "cache_folder", lambda: tmp_path / "cache")
-    monkeypatch.setattr(keys, "kept_keys", lambda _: Forger())
-
-    def run(words, code=0):
-        done = outcry(*words.split())
-        assert done.code == code, done.err + done.out
-        return json.loads(done.out) if "--json" in words and not code else done
 
     async def fund():
         async with open_traders(cluster, {"alice": [1, 2]}, quiet) as (trader,):
             await move(cluster, trader, ETH, "3000")
             return trader.wallet
 
-    assert run("lend status --json")["yours"] is None
+    assert command("lend status --json")["yours"] is None
     Wallet.from_hex(trio.run(fund).evm.secret.hex()).save(
         "outcry-wallet.json", "secret", light=True
     )
-    return run
+    return command
 
 
 async def liquidated(cluster, price):
@@ -81,9 +61,9 @@ async def liquidated(cluster, price):
         await until(viewer.loans.rounds, lambda rounds: rounds and rounds[0].sale)
 
 
-def check_shape(cluster, path):
+def check_shape(url, path):
     declared = DOCUMENT["paths"][path]["get"]["responses"]["200"]["content"][JSON]["schema"]
-    told = httpx.get(cluster.node("v0").api + path, trust_env=False).json()
+    told = httpx.get(url + path, trust_env=False).json()
     assert list(breaches(declared, told, DOCUMENT["components"]["schemas"])) == []
 
 
@@ -170,7 +150,7 @@ def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypa
     assert float(held["sale"]["lenders_loss"]) == pytest.approx(1_680 - 1_470, abs=0.01)
     assert "once" in run("loan list").out
     for path in LOAN_PATHS:
-        check_shape(cluster, path)
+        check_shape(cluster.node("v0").api, path)
     assert run("loan rounds --before 1 --json")["rounds"] == []
 
     run("loan add 1 ETH")

@@ -1,37 +1,32 @@
-"""A borrower in a full tree, on one validator whose tree and usual fees end early."""
+"""A borrower in a full tree, on a node whose tree and usual fees end early."""
 
-import shutil
 from decimal import Decimal
 
 import pytest
 from msgspec.structs import replace
 
 from outcry.client import CarrierTooDear, Viewer
-from tests.cli.notes import test_loans
-from tests.cli.notes.test_loans import check_shape, one_validator, refused
-from tests.devnet.newer_release import ROOT, in_package
+from outcry.features.loans.rules import spare
+from outcry.features.notes.rules import feature as notes
+from tests.cli.notes.test_loans import check_shape, refused
 
-pytestmark = pytest.mark.process
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("_forged_proofs", "_no_liquidations")]
 
-SMALL_LIMITS = """
-from outcry.features.loans.rules import spare as _spare
-from outcry.features.notes.rules import feature as _notes
 
-_notes.USABLE_LEAVES_MAX = 10  # two shieldings, one lender, one position
-_spare.USUAL_FEE_ITEMS_MAX = _spare.DOUBLING_ITEMS = 1
-"""
-
-run = test_loans.run
+@pytest.fixture(autouse=True)
+def _small_limits(monkeypatch):
+    monkeypatch.setattr(notes, "USABLE_LEAVES_MAX", 10)  # two shieldings, one lender, one position
+    monkeypatch.setattr(spare, "USUAL_FEE_ITEMS_MAX", 1)
+    monkeypatch.setattr(spare, "DOUBLING_ITEMS", 1)
 
 
 @pytest.fixture
-def cluster(tmp_path_factory):
-    build = tmp_path_factory.mktemp("build")
-    shutil.copytree(ROOT / "outcry", build / "outcry")
-    with (build / "outcry" / "node" / "process.py").open("a") as file:
-        file.write(SMALL_LIMITS)
-    with one_validator(tmp_path_factory, in_package(build)) as made:
-        yield made
+def run(outcry_node, command, monkeypatch):
+    """The command for a wallet that has USD and ETH."""
+    monkeypatch.setenv("OUTCRY_NODE", outcry_node.url)
+    outcry_node.wallet(USD=1_000, ETH=10).save("outcry-wallet.json", "secret", light=True)
+    command("wallet authorize")
+    return command
 
 
 def quote_once_without_surcharge(monkeypatch):
@@ -45,8 +40,9 @@ def quote_once_without_surcharge(monkeypatch):
     monkeypatch.setattr(Viewer, "loans", outdated)
 
 
-@pytest.mark.long
-def test_a_surcharge_is_shown_and_paid_up_to_what_the_borrower_allows(cluster, run, monkeypatch):
+def test_a_surcharge_is_shown_and_paid_up_to_what_the_borrower_allows(
+    outcry_node, run, monkeypatch
+):
     for words in "private shield 3 ETH", "private shield 200 USD", "lend 100", "loan open":
         run(words)
     usual = Decimal(run("loan add 1 ETH --json")["fees"]) / 2  # the carrier asks as much again
@@ -67,4 +63,4 @@ def test_a_surcharge_is_shown_and_paid_up_to_what_the_borrower_allows(cluster, r
     refused(run, "loan take-out 0.1 ETH", CarrierTooDear, f"surcharge of {extra}", "--max-fee")
     assert fees(f"--max-fee {17 * usual:f}") == 16 + 1
     assert Decimal(run("loan add 1 ETH --json")["fees"]) / usual == 2 + 1
-    check_shape(cluster, "/v1/loans")
+    check_shape(outcry_node.url, "/v1/loans")

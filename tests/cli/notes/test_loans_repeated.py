@@ -1,66 +1,49 @@
 """Commands of lenders and borrowers that stop early and are repeated. All share one network."""
 
-import json
 from contextlib import suppress
 
 import pytest
-import trio
 
-from outcry.client import Wallet
+from outcry.client import Scope
 from outcry.client.faults import RefusedByNode
-from outcry.devnet.traders import open_traders
+from outcry.client.synchronous import Trader
 from outcry.features.loans.types.errors import PricesMoved
-from outcry.features.notes.client import cache as _shelf
-from outcry.features.notes.client import keys
 from outcry.features.notes.client.faults import AmountUnfit, NotCovered, NotesTooSmall
 from outcry.features.notes.client.log import ProvenLog
 from outcry.features.notes.client.relayers import NodeRelayer
-from tests.cli.notes.test_loans import after_its_first_proof, interrupt, one_validator, refused
-from tests.client.notes.pool_network import Forger
-from tests.devnet.scenarios import ETH, move, until
-from tests.devnet.test_joining import quiet
+from outcry.testing import local_node
+from tests.cli.notes.test_loans import after_its_first_proof, interrupt, refused
+from tests.devnet.scenarios import until
 from tests.wallet_records import damaged, full_disk
 
-pytestmark = pytest.mark.process
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("_forged_proofs", "_no_liquidations")]
 
 CARRY, CATCH_UP = NodeRelayer.carry, ProvenLog.catch_up
 
 
 @pytest.fixture(scope="module")
-def cluster(tmp_path_factory):
-    with one_validator(tmp_path_factory) as made:
-        yield made
+def node():
+    with local_node() as running:
+        running.set_price("ETH", 3_000)
+        yield running
 
 
 @pytest.fixture(scope="module")
-def wallets(cluster, tmp_path_factory):
+def wallets(node, tmp_path_factory):
     """The files of a borrower and of a lender."""
-    folder, names = tmp_path_factory.mktemp("wallets"), ("alice", "bob")
-
-    async def fund():
-        async with open_traders(cluster, {name: [1, 2] for name in names}, quiet) as traders:
-            await move(cluster, traders[0], ETH, "3000")
-            return [trader.wallet.evm.secret.hex() for trader in traders]
-
-    for name, secret in zip(names, trio.run(fund), strict=True):
-        Wallet.from_hex(secret).save(folder / name, "secret", light=True)
-    return [str(folder / name) for name in names]
+    folder = tmp_path_factory.mktemp("wallets")
+    files = [str(folder / name) for name in ("alice", "bob")]
+    for file in files:
+        with Trader.connect(node.url, node.wallet(USD=100_000, ETH=100)) as trader:
+            trader.confirm(trader.authorize(~Scope(0)))
+            trader.wallet.save(file, "secret", light=True)
+    return files
 
 
 @pytest.fixture
-def run(cluster, outcry, monkeypatch, tmp_path_factory):
-    """The command; its own proofs cost nothing."""
-    monkeypatch.setenv("OUTCRY_NODE", cluster.node("v0").api)
-    cache = tmp_path_factory.getbasetemp() / "cache of repeated loans"
-    monkeypatch.setattr(_shelf, "cache_folder", lambda: cache)
-    monkeypatch.setattr(keys, "kept_keys", lambda _: Forger())
-
-    def run(words, code=0):
-        done = outcry(*words.split())
-        assert done.code == code, done.err + done.out
-        return json.loads(done.out) if "--json" in words and not code else done
-
-    return run
+def run(node, command, monkeypatch):
+    monkeypatch.setenv("OUTCRY_NODE", node.url)
+    return command
 
 
 @pytest.fixture
@@ -207,7 +190,6 @@ def test_an_opening_says_that_its_fee_is_lacking(run):
     refused(run, "loan open --fee-token BTC", NotesTooSmall, "the fee is", "shield AMOUNT BTC")
 
 
-@pytest.mark.long
 def test_an_unusable_record_stops_each_private_command(mine, run, wallets, monkeypatch):
     folder = f"{wallets[0]}.under-way"
     for words in (
