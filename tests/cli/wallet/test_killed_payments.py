@@ -49,7 +49,7 @@ def liar():
 class Payer:
     def __init__(self, liar, folder):
         self.liar, self.wallet = liar, liar.node.wallet(USD=10_000)
-        self.payee = liar.node.wallet(USD=1).address
+        self.payee, self.folder = liar.node.wallet(USD=1).address, folder
         self.wallet.save(folder / "wallet.json", "secret", light=True)
         with Trader.connect(liar.node.url, self.wallet) as trader:
             trader.confirm(trader.authorize())
@@ -60,17 +60,24 @@ class Payer:
         }
 
     def run(self, words, killed_at=None):
-        """Return whether the program has finished. Each request is two steps: the node has not
-        passed it on yet, and the program has not heard the answer yet."""
-        steps = count()
+        """Return whether the program has finished. A step is each state that a kill can leave:
+        what the program has recorded, and how many of its envelopes the node has passed on."""
+        steps, passed_on = [], []
+
+        def is_fatal():
+            state = self.records(), len(passed_on)
+            if state not in steps:
+                steps.append(state)
+            return steps.index(state) == killed_at
 
         def killing(request):
-            for is_answered in False, True:
-                reply = request.forward() if is_answered else DROPPED
-                if next(steps) == killed_at:
-                    program.kill()
-                    return DROPPED
-            return reply
+            if not is_fatal():
+                reply = request.forward()
+                passed_on.extend(request.envelopes)
+                if not is_fatal():
+                    return reply
+            program.kill()
+            return DROPPED
 
         self.liar.script = killing
         words = [sys.executable, *(self.payee if word == "PAYEE" else word for word in words)]
@@ -81,6 +88,9 @@ class Payer:
         self.liar.script = honest
         assert program.returncode in (0, -9), said
         return program.returncode == 0
+
+    def records(self):
+        return {path: path.read_bytes() for path in self.folder.glob("*.under-way/*.json")}
 
     def payments(self):
         self.liar.deliver_all()
@@ -97,7 +107,7 @@ def test_a_payment_is_made_once_wherever_it_is_killed(liar, tmp_path, kind):
             break
         assert payer.run(words)
         assert payer.payments() == step + 1
-    assert payer.payments() == step + 1 > 12
+    assert payer.payments() == step + 1 > 3, "before the record, before sending, and after it"
     assert not list(tmp_path.glob("*.under-way/*"))
 
 
