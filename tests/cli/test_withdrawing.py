@@ -17,21 +17,30 @@ from outcry.client.synchronous import Trader
 from outcry.client.transport.http import Nodes
 from outcry.exchange.envelope import Scope
 from outcry.primitives.codec import AMOUNT_MAX
-from tests.client.single_node import local_network
+from outcry.testing import local_node
 from tests.waiting import recorded_block
 
 WITHDRAW = ("withdraw", "20", "USD")
 
 
 @pytest.fixture(scope="module")
-def network(tmp_path_factory):
-    with local_network(tmp_path_factory.mktemp("network")) as running:
+def node():
+    with local_node() as running:
         yield running
 
 
 @pytest.fixture
-def owner(network, make_wallet, monkeypatch):
+def owner(node, outcry, monkeypatch):  # noqa: ARG001  # it changes folder and environment first
     """A trader with 100 USD and no trading key, whose wallet the command uses, too."""
+    monkeypatch.setenv("OUTCRY_NODE", node.url)
+    node.wallet(USD=100).save("outcry-wallet.json", "secret", light=True)
+    with Trader.connect(node.url, Wallet.load("outcry-wallet.json", "secret")) as trader:
+        yield trader
+
+
+@pytest.fixture
+def depositor(network, make_wallet, monkeypatch):
+    """Such an owner on a network with a vault, which pays its withdrawals."""
     path = make_wallet("owner")
     monkeypatch.setenv("OUTCRY_WALLET", path)
     with Trader.connect(network.url, Wallet.load(path, "secret"), evm=network.bank.url) as trader:
@@ -40,7 +49,8 @@ def owner(network, make_wallet, monkeypatch):
 
 
 def dollars(trader):
-    return trader.balances()[0].free // 10**4
+    (held,) = [one for one in trader.balances() if one.symbol == "USD"]
+    return held.free // 10 ** trader.genesis.exchange.tokens[held.token].decimals
 
 
 def withdrawing(trader):
@@ -60,20 +70,19 @@ async def no_answers(*_):
 
 
 @pytest.mark.long
-def test_it_needs_no_trading_key_and_its_place_can_be_verified(network, owner, trade):
+def test_it_needs_no_trading_key_and_its_place_can_be_verified(network, depositor, trade):
     told = trade(*WITHDRAW, "--receive", "--json")
-    assert (told["received"], dollars(owner)) == (1, 80)
-    assert owner.account(owner.address).keys == []
+    assert (told["received"], dollars(depositor)) == (1, 80)
+    assert depositor.account(depositor.address).keys == []
     Path("told.json").write_text(json.dumps(told))
     recorded_block(network.url, told["height"] + PROVING_BLOCKS)
     assert "sequenced: block" in trade("verify-order", "--receipt", "told.json").out
     shown = trade("verify-order", str(told["height"]), "--json")["sequence"]
-    assert [one["account"] for one in shown] == [owner.wallet.address.lower()]
+    assert [one["account"] for one in shown] == [depositor.wallet.address.lower()]
     assert "E105" in trade("withdraw", "81", "USD", code=1).err
     assert not list(Path().glob("*.under-way/*"))
 
 
-@pytest.mark.long
 def test_a_withdrawal_after_a_lost_answer_is_another_one(owner, monkeypatch):
     deliver = Submitter.deliver
 
@@ -102,18 +111,17 @@ def test_equal_withdrawals_that_draw_the_same_nonce_are_two(owner, monkeypatch):
     assert dollars(owner) == 60
 
 
-@pytest.mark.long
-def test_a_call_that_still_runs_is_not_taken_for_an_interrupted_one(owner, trade):
+def test_a_call_that_still_runs_is_not_taken_for_an_interrupted_one(owner, checked):
     with withdrawing(owner) as sent:
         owner.confirm(sent)
-        told = trade(*WITHDRAW, "--json")
+        told = checked(*WITHDRAW, "--json")
     assert dollars(owner) == 60
     assert told["begun_ms"] is None
 
 
-def test_a_call_that_another_program_has_finished_is_over(owner, trade):
+def test_a_call_that_another_program_has_finished_is_over(owner, checked):
     first = interrupt(owner)
-    told = trade(*WITHDRAW, "--json")
+    told = checked(*WITHDRAW, "--json")
     assert told["envelope"] == "0x" + first.id.hex()
     with withdrawing(owner) as sent:
         owner.confirm(sent)
@@ -121,8 +129,7 @@ def test_a_call_that_another_program_has_finished_is_over(owner, trade):
     assert told["begun_ms"] > 0
 
 
-@pytest.mark.long
-def test_a_used_nonce_does_not_make_the_next_repetition_withdraw(owner, trade, monkeypatch):
+def test_a_used_nonce_does_not_make_the_next_repetition_withdraw(owner, checked, monkeypatch):
     """The first signature was executed and has expired, and no node shows it."""
     first, status = interrupt(owner), Viewer.status
     heights = count(first.last_valid, 1_000)
@@ -137,11 +144,10 @@ def test_a_used_nonce_does_not_make_the_next_repetition_withdraw(owner, trade, m
             with pytest.raises(RefusedByNode, match="--another") as refused, withdrawing(owner):
                 pass
             assert refused.value.code == "E114"
-    assert trade(*WITHDRAW, "--json")["envelope"] == "0x" + first.id.hex()
+    assert checked(*WITHDRAW, "--json")["envelope"] == "0x" + first.id.hex()
     assert dollars(owner) == 80
 
 
-@pytest.mark.long
 def test_the_rejection_of_another_action_leaves_it_safe_to_repeat(owner):
     owner.confirm(owner.authorize(Scope.TRANSFER))
     with pytest.raises(OrderRejected), withdrawing(owner):
@@ -175,36 +181,35 @@ def test_a_trading_key_never_signs_it_again(owner, monkeypatch):
     assert dollars(owner) == 80
 
 
-def test_a_dry_run_promises_nothing_on_an_outdated_network(owner, trade, monkeypatch):
+def test_a_dry_run_promises_nothing_on_an_outdated_network(owner, checked, monkeypatch):
     status = owner.status()
 
     async def older(_):
         return replace(status, protocol=replace(status.protocol, version=9))
 
     monkeypatch.setattr(Viewer, "status", older)
-    assert "E159" in trade(*WITHDRAW, "--dry-run", code=1).err
+    assert "E159" in checked(*WITHDRAW, "--dry-run", code=1).err
 
 
 @pytest.mark.long
-def test_a_command_that_was_interrupted_withdraws_once(owner, trade):
-    with suppress(InterruptedError), withdrawing(owner) as sent:
-        owner.confirm(sent)
-        owner.receive()
+def test_a_command_that_was_interrupted_withdraws_once(depositor, trade):
+    with suppress(InterruptedError), withdrawing(depositor) as sent:
+        depositor.confirm(sent)
+        depositor.receive()
         raise InterruptedError
     repeated = trade(*WITHDRAW, "--receive")
     assert "it was not sent again" in repeated.err
     assert "no second withdrawal was made" in repeated.out
     assert "paid in 0x" in repeated.out
-    assert dollars(owner) == 80
-    interrupt(owner)
+    assert dollars(depositor) == 80
+    interrupt(depositor)
     trade(*WITHDRAW, "--another")
-    assert dollars(owner) == 40
+    assert dollars(depositor) == 40
     trade(*WITHDRAW)
-    assert dollars(owner) == 20
+    assert dollars(depositor) == 20
 
 
 @pytest.mark.parametrize("lifetime_blocks", [1_000, 0])
-@pytest.mark.long
 def test_a_node_that_refuses_and_keeps_the_bytes_gains_nothing(owner, monkeypatch, lifetime_blocks):
     """The repetition has the same bytes, or the same nonce if they are too old."""
     kept = []
@@ -236,7 +241,7 @@ def same_nonce(owner, domain, nonce):
     return _withdrawing.sign_withdrawal(owner.wallet.evm, domain, *said, **terms)
 
 
-def test_subaccounts_and_keys_of_programs_withdraw_too(network, owner):
+def test_subaccounts_and_keys_of_programs_withdraw_too(node, owner):
     program = Wallet.create()
     owner.confirm(owner.authorize(Scope.TRANSFER))
     owner.confirm(owner.authorize(Scope.WITHDRAW, key=program.trading.public))
@@ -244,35 +249,35 @@ def test_subaccounts_and_keys_of_programs_withdraw_too(network, owner):
     part = owner.subaccount(2)
     for sent in [part.withdraw("USD", "10"), part.withdraw("USD", "10")]:
         part.confirm(sent)
-    with Trader.connect(network.url, program) as other:
+    with Trader.connect(node.url, program) as other:
         acting = other.acting_for(owner.address)
         acting.confirm(acting.withdraw("USD", "5", owner.address))
     assert (dollars(owner), dollars(part)) == (65, 10)
 
 
-@pytest.mark.long
-def test_a_key_that_never_expires_is_shown_so_that_it_can_be_revoked(owner, trade):
+def test_a_key_that_never_expires_is_shown_so_that_it_can_be_revoked(owner, checked):
     owner.confirm(owner.authorize(Scope.TRADE, 9e15, b"k" * 32))
-    (key,) = trade("account", "show", "--json")["keys"]
+    (key,) = checked("account", "show", "--json")["keys"]
     assert key["expires"].startswith("9999-12-31")
 
 
-@pytest.mark.long
-def test_an_interrupted_withdrawal_of_all_holds_back_no_later_one(owner, trade, monkeypatch):
+def test_an_interrupted_withdrawal_of_all_holds_back_no_later_one(
+    node, owner, checked, monkeypatch
+):
     async def interrupted(trader, sent, **_):
         await trader.confirm(sent)
         raise OutcomeUnknown(sent.id, "no answer")
 
     with monkeypatch.context() as patch:
         patch.setattr("outcry.cli.withdraw.finish", interrupted)
-        trade("withdraw", "all", "USD", code=3)
-    assert "outcry wallet withdrawals" in trade("withdraw", "all", "USD", code=2).err
-    owner.wait_credited(owner.deposit("USD", "100"))
-    trade("withdraw", "all", "USD")
+        checked("withdraw", "all", "USD", code=3)
+    assert "outcry wallet withdrawals" in checked("withdraw", "all", "USD", code=2).err
+    node.deposit(owner.address, USD=100)
+    checked("withdraw", "all", "USD")
     assert dollars(owner) == 0
 
 
 @pytest.mark.usefixtures("owner")
 @pytest.mark.parametrize("height", ["48211", str(2**63 - 1)])
-def test_a_vote_for_a_block_without_a_pause_says_so(trade, height):
-    assert "no pause of block" in trade("vote", "resume", height, code=2).err
+def test_a_vote_for_a_block_without_a_pause_says_so(checked, height):
+    assert "no pause of block" in checked("vote", "resume", height, code=2).err

@@ -4,11 +4,18 @@ import pytest
 
 from outcry.client.synchronous import Trader
 from outcry.features.perpetuals.types.errors import NoPosition
+from outcry.testing import local_node
+
+
+@pytest.fixture(scope="module")
+def node():
+    with local_node() as running:
+        yield running
 
 
 @pytest.fixture
-def trader(outcry_node):
-    with Trader.connect(outcry_node.url, outcry_node.wallet(USD=1_000)) as connected:
+def trader(node):
+    with Trader.connect(node.url, node.wallet(USD=1_000)) as connected:
         connected.confirm(connected.authorize())
         connected.confirm(connected.transfer("USD", "400", 1))
         yield connected

@@ -258,19 +258,16 @@ def test_a_refusal_names_the_subaccount_that_was_meant(run, trader):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    ("line", "code", "wanted"),
-    [
+def test_an_input_is_taken_or_refused_for_its_real_cause(run):
+    for line, code, wanted in (
         ("order cancel-all --account 3", 1, "outcry account transfer AMOUNT TOKEN --to 3"),
         (f"order place {PERP} buy '100 USD'", 2, "is in USD, not in BTC"),
         (f"order place {PERP} buy $100", 2, "is in $, not in BTC"),
-        (f"position close {PERP} 'long 0.01 BTC'", 0, "0.01"),
-        (f"position close {PERP} 'short 0.01'", 2, "the position is long 0.01 BTC"),
         (f"order place {PERP} buy 0.01 59000 --lifetime fok", 1, "give a higher price"),
-    ],
-)
-def test_an_input_is_taken_or_refused_for_its_real_cause(run, line, code, wanted):
-    assert wanted in run(line, code)
+        (f"position close {PERP} 'short 0.01'", 2, "the position is long 0.01 BTC"),
+        (f"position close {PERP} 'long 0.01 BTC'", 0, "0.01"),
+    ):
+        assert wanted in run(line, code)
 
 
 @pytest.mark.long

@@ -6,13 +6,22 @@ from outcry import Lifetime
 from outcry.client.faults import NotExecuted
 from outcry.client.synchronous import Trader
 from outcry.exchange.types.faults import InsufficientFunds
+from outcry.testing import local_node
+
+
+@pytest.fixture(scope="module")
+def node():
+    with local_node() as running:
+        yield running
 
 
 @pytest.fixture
-def trader(outcry_node):
-    with Trader.connect(outcry_node.url, outcry_node.wallet(USD=10_000, XOM=1_000)) as connected:
+def trader(node):
+    with Trader.connect(node.url, node.wallet(USD=10_000, XOM=1_000)) as connected:
         connected.confirm(connected.authorize())
         yield connected
+        for account in connected.all_accounts().values():  # the next test needs empty books
+            account.confirm(account.cancel_all())
 
 
 def test_a_result_has_the_fills_of_its_own_order(trader):
