@@ -85,28 +85,29 @@ def find(path: tuple[str, ...]) -> typer.core.TyperCommand:
     return found
 
 
-@pytest.mark.parametrize("path", ALL, ids=" ".join)
-def test_every_command_explains_itself_with_an_example(path: tuple[str, ...]) -> None:
-    command = find(path)
-    assert command.help
-    assert all("\n" not in text for text in command.help.split("\n\n"))  # fills a line of any width
-    assert command.hidden or f"outcry {' '.join(path)}" in (command.epilog or "")
+def test_every_command_explains_itself_with_an_example() -> None:
+    for path in ALL:
+        command = find(path)
+        assert command.help, path
+        paragraphs = command.help.split("\n\n")
+        assert all("\n" not in text for text in paragraphs), path  # fills a line of any width
+        assert command.hidden or f"outcry {' '.join(path)}" in (command.epilog or ""), path
 
 
-@pytest.mark.parametrize("path", ALL, ids=" ".join)
-def test_an_example_has_all_options_that_must_be_given(path: tuple[str, ...]) -> None:
-    command = find(path)
-    for item in command.params:
-        if item.required and item.param_type_name == "option" and not item.envvar:
-            assert any(name in (command.epilog or "") for name in item.opts)
+def test_an_example_has_all_options_that_must_be_given() -> None:
+    for path in ALL:
+        command = find(path)
+        for item in command.params:
+            if item.required and item.param_type_name == "option" and not item.envvar:
+                assert any(name in (command.epilog or "") for name in item.opts), (path, item.opts)
 
 
-@pytest.mark.parametrize("path", [path for path in ALL if path[0] != "devnet"], ids=" ".join)
-def test_every_command_that_prints_a_result_can_print_json(path: tuple[str, ...]) -> None:
-    names = {name for item in find(path).params for name in item.opts}
+def test_every_command_that_prints_a_result_can_print_json() -> None:
     makers = {("init",), ("validator", "init"), ("exit-offer",), ("node", "dashboard")}  # only JSON
     others = makers | {("node", "run"), ("signer", "run"), ("chat", "join")}  # they go on
-    assert "--json" in names or path in others
+    for path in ALL:
+        names = {name for item in find(path).params for name in item.opts}
+        assert "--json" in names or path in others or path[0] == "devnet", path
 
 
 def test_help_is_shown_by_the_command_itself(outcry: Outcry) -> None:

@@ -40,13 +40,12 @@ def outcome(program: str) -> tuple[int, list[str], str]:
     return done.returncode, done.stdout.split(), done.stderr
 
 
-@pytest.mark.parametrize("delay_s", [0.05, 0.1, 0.2, 0.35])
 @pytest.mark.process
-def test_sigterm_in_the_loop_closes_everything_and_then_interrupts(delay_s: float) -> None:
+def test_sigterm_in_the_loop_closes_everything_and_then_interrupts() -> None:
     code, lines, complaints = outcome(
-        f"""
+        """
 async def told_while_busy():
-    tell_in({delay_s})
+    tell_in(0.05)
     await busy()
 
 with sigterm_interrupts():

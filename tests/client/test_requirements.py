@@ -79,26 +79,18 @@ def test_the_list_has_the_versions_of_the_whole_installation() -> None:
     assert [line for line in LISTED if line not in project["dependencies"]] == []
 
 
-@pytest.mark.process
-def test_the_sdk_does_without_the_packages_of_a_node() -> None:
-    done = run_alone(SDK)
-    assert done.returncode == 0, done.stderr
-
-
 def test_what_is_not_listed_cannot_be_imported() -> None:
     assert "web3 is not installed" in run_alone("import web3").stderr
 
 
-@pytest.mark.parametrize(
-    "words",
-    ["status", "book XOM-USD", "order place XOM-USD buy 1 1", "chat history XOM-USD"],
-)
 @pytest.mark.process
-def test_a_command_for_traders_does_without_them_too(tmp_path, words) -> None:
+def test_a_trader_makes_a_wallet_and_learns_that_no_node_answers(tmp_path) -> None:
+    """`tests.cli.test_other_systems` runs the SDK and a trader's other commands in the same way."""
     given = {"OUTCRY_WALLET": str(tmp_path / "wallet.json"), "OUTCRY_PASSPHRASE": "secret"}
     created = run_alone(COMMAND, "wallet", "new", **given)
     assert created.returncode == 0, created.stderr
-    done = run_alone(COMMAND, *words.split(), "--node", NOBODY, **given)
+    order = "order", "place", "XOM-USD", "buy", "1", "1"
+    done = run_alone(COMMAND, *order, "--node", NOBODY, **given)
     assert "error E442" in done.stderr
     assert done.returncode == 3
 

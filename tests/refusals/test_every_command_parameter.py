@@ -19,10 +19,11 @@ from zlib import crc32
 import pytest
 import typer
 
-from outcry.cli import main, registry
+from outcry.cli import main
 from outcry.client.synchronous import Trader, Viewer
 from outcry.exchange.types.scopes import Scope
 from outcry.testing import local_node
+from tests.cli.conftest import load_once
 from tests.cli.test_commands import ALL
 from tests.refusals.wrong import TEXTS, flaw
 from tests.seeding.entropy import seeded
@@ -41,7 +42,6 @@ SHARED = ("--node", "--wallet", "--account")
 WRONG_TEXTS = [*TEXTS, "\udcff"]
 WRONG_PATHS = ["x" * 5_000, "binary", ".", "missing/file", "text/file", "text", "object"]
 FILES = {"binary": b"\xff\x00\x93" * 9, "text": b"words\n", "object": b'{"format": []}'}
-load = cache(registry._load)
 
 
 @pytest.fixture(scope="module")
@@ -85,7 +85,6 @@ def confined(own_node, outcry, tmp_path, monkeypatch):
     monkeypatch.setattr(os, "posix_spawn", stop)
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
     monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO()))
-    monkeypatch.setattr(registry, "_load", load)
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     monkeypatch.setenv("no_proxy", "*")
     return outcry
@@ -161,7 +160,7 @@ def typed(values):
 
 
 def command_of(words):
-    found = load(words[0]) if words else typer.main.get_command(main.app)
+    found = load_once(words[0]) if words else typer.main.get_command(main.app)
     for word in words[1:]:
         found = found.get_command(typer.Context(found), word)
     return found

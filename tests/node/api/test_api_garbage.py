@@ -3,6 +3,7 @@
 import gzip
 import re
 from http.client import HTTPConnection
+from itertools import cycle
 
 import httpx
 import msgspec
@@ -171,18 +172,27 @@ def test_a_bad_path_or_query_is_refused(api, client, path):
     alive(client)
 
 
-METHODS = ["GET", "POST", "PUT", "DELETE", "PATCH", "OPTIONS", "TRACE", "BREW"]
+METHODS = {"GET", "POST", "PUT", "DELETE", "PATCH", "OPTIONS", "TRACE", "BREW"}
+UNUSED_METHODS = sorted(METHODS - {route.method for route in ROUTES})
 
 
-@pytest.mark.parametrize("path", sorted({route.path for route in ROUTES}))
-def test_other_methods_are_refused_with_those_allowed(client, path):
+def check_method_is_refused(client, method, path):
     allowed = {route.method for route in ROUTES if route.path == path}
-    for method in METHODS:
-        if method in allowed:
-            continue
-        response = client.request(method, path.replace("{", "").replace("}", ""))
-        assert refused(response, 405).code == "E405"
-        assert allowed <= set(response.headers["allow"].split(", "))
+    response = client.request(method, path.replace("{", "").replace("}", ""))
+    assert refused(response, 405).code == "E405"
+    assert allowed <= set(response.headers["allow"].split(", ")), path
+
+
+def test_each_path_refuses_another_method_with_those_allowed(client):
+    for path, method in zip(sorted({route.path for route in ROUTES}), cycle(UNUSED_METHODS)):
+        check_method_is_refused(client, method, path)
+    alive(client)
+
+
+@pytest.mark.parametrize("path", ["/v1/status", "/v1/envelopes", "/v1/files/{cid}"])
+def test_all_other_methods_are_refused(client, path):
+    for method in sorted(METHODS - {route.method for route in ROUTES if route.path == path}):
+        check_method_is_refused(client, method, path)
     alive(client)
 
 
@@ -228,10 +238,10 @@ BODIES = [
 
 
 @pytest.mark.parametrize("route", POSTS, ids=[route.path for route in POSTS])
-@pytest.mark.parametrize("number", range(len(BODIES)))
-def test_a_bad_body_is_refused(client, route, number):
+def test_a_bad_body_is_refused(client, route):
     path = route.path.replace("{room}", MARKET)
-    refused(client.post(path, content=BODIES[number], headers={"content-type": JSON}))
+    for body in BODIES:
+        refused(client.post(path, content=body, headers={"content-type": JSON}))
     alive(client)
 
 

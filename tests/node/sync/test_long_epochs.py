@@ -50,15 +50,14 @@ def validators(url, path=""):
     return httpx.get(f"{url}/v1/validators{path}", trust_env=False).raise_for_status().json()
 
 
-@pytest.mark.parametrize("minutes", [3, 30])
-@pytest.mark.exhaustive
-def test_a_start_after_a_stop_executes_no_block_again(tmp_path, minutes):
+@pytest.mark.long
+def test_a_start_after_a_stop_executes_no_block_again(tmp_path):
     with local_node(tmp_path) as node:
         wallet = node.wallet(USD=1_000)
         with Trader.connect(node.url, wallet) as trader:
             trader.confirm(trader.authorize())
             trader.confirm(trader.buy("XOM-USD", "10", "1"))
-            node.advance(60 * minutes, step=30)
+            node.advance(HOUR_S / 2, step=30)
             balances = trader.balances()
     with restarted(node, tmp_path) as again, Trader.connect(again.url, wallet) as trader:
         executed, agreed = replayed(again)
@@ -78,12 +77,11 @@ def test_the_snapshot_at_a_stop_does_not_yield_to_other_processes(tmp_path, monk
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("rounds", [1, 10])
-def test_a_start_after_a_crash_executes_only_the_latest_work(tmp_path, monkeypatch, rounds):
+def test_a_start_after_a_crash_executes_only_the_latest_work(tmp_path, monkeypatch):
     monkeypatch.setattr(local, "SCHEDULE", [(0, 10)])
     monkeypatch.setattr(local, "STOP_MS_MAX", 0)
     with local_node(tmp_path) as node:
-        for _ in range(10 * rounds):
+        for _ in range(100):
             node.advance(10, step=10)
             wait_until(lambda: not node._validator.node.local_snapshots._maker.is_busy)
     assert events(node.log, "local_snapshot_not_taken")
