@@ -89,6 +89,8 @@ BLACKOUTS = tuple(
 POWER_FAILURES = tuple(
     Disturbance("crash", at, at + 50, (at // 100 % 4,), 0, "now") for at in range(400, 1_900, 100)
 )
+# Whole nodes go on making blocks while an envelope is lost, which is expensive to wait for.
+BUSY_BLACKOUTS = Directed(scenario(*BLACKOUTS, nodes="full", pause_ms=20, patience_ms=3_000))
 
 MUTANTS = [
     Mutant(
@@ -113,7 +115,7 @@ MUTANTS = [
         "Accepted envelopes are kept in memory until they are executed.",
         "own",
         keep_envelopes_in_memory,
-        Directed(scenario(*BLACKOUTS, nodes="full", pause_ms=20)),
+        BUSY_BLACKOUTS,
         "liveness-after-heal",
     ),
     Mutant(
@@ -121,7 +123,7 @@ MUTANTS = [
         "Envelopes are journaled one flush after the report link that names them.",
         "own",
         journal_envelopes_a_flush_late,
-        Directed(scenario(*BLACKOUTS, nodes="full", pause_ms=20)),
+        BUSY_BLACKOUTS,
         "liveness-after-heal",
     ),
     Mutant(

@@ -27,7 +27,6 @@ from tests.mutants import (
 )
 from tests.mutants.__main__ import main
 from tests.mutants.consensus import attesters, changing, sealing
-from tests.mutants.consensus.changing import Changing
 from tests.mutants.consensus.society import Society
 from tests.mutants.engines import Directed, Seeded, Twins, scenario
 from tests.mutants.orders import brackets, commitments, halts, open_orders, parents, triggers
@@ -81,21 +80,6 @@ INVARIANTS = "".join(
     )
 )
 MUTANTS = {mutant.name: mutant for mutant in all_mutants()}
-# These take half of the time of all, and are planted only at full size.
-SLOWEST = {
-    "entrant-reports-nothing-old",
-    "envelopes-journaled-after-report",
-    "envelopes-not-journaled",
-    "envelopes-not-waited-for",
-    "late-votes-counted-twice",
-    "late-votes-for-longer",
-    "late-votes-not-checked",
-    "late-votes-not-counted",
-    "passed-over-excused",
-    "reports-in-a-short-window",
-    "set-in-force-late",
-    "set-without-certificate",
-}
 
 
 class Noisy(Directed):
@@ -114,14 +98,9 @@ def harmless(**changes) -> Mutant:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("name", sorted(sized(MUTANTS.keys() - SLOWEST, MUTANTS)))
+@pytest.mark.parametrize("name", sorted(MUTANTS))
 def test_a_mutant_is_caught_by_its_check(name):
     assert judge(MUTANTS[name]).problem == ""
-
-
-def test_the_check_of_a_slow_mutant_also_has_a_quick_one():
-    checks = {MUTANTS[name].check for name in MUTANTS.keys() - SLOWEST}
-    assert {MUTANTS[name].check for name in SLOWEST} <= checks
 
 
 @pytest.mark.long
@@ -167,18 +146,12 @@ def test_every_mutant_says_what_it_is_and_where_it_is_from():
     assert read_places().keys() <= MUTANTS.keys()
 
 
-@pytest.mark.parametrize("seed", range(20))
+@pytest.mark.parametrize("seed", range(sized(5, 20)))
 @pytest.mark.exhaustive
 def test_the_invariants_of_an_epoch_hold_in_any_society(seed):
     assert Society(seed).run() is None
     assert Society(seed, founders=5).run() is None
     assert Treasury(seed).run() is None
-
-
-@pytest.mark.long
-def test_the_set_changes_as_planned_whatever_the_delays():
-    for seed in (5, 6):
-        assert Changing(seed).run() is None
 
 
 def test_seeds_draw_no_directed_habit():

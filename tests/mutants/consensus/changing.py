@@ -35,9 +35,8 @@ from tests.mutants.engines import BySeed, Finding
 
 EPOCH_MS = 700
 LONG_EPOCH_MS = 1_500
-EPOCHS = 6  # so many must begin, 3 when calm
 PAUSE_MS = 40  # between two envelopes
-PATIENCE_MS = 12_000
+PATIENCE_MS = 3_000  # beyond the time that the epochs should take
 POWER = 100  # of each
 SLOW_MS = 400  # how late the votes of the slow one come: more than ten rounds
 LATE_ROUNDS_MAX = 10
@@ -69,13 +68,15 @@ class Changing(BySeed):
     """`unsure`: in epoch 2 only two validators compute the next set. `liar`: one of the
     validators repeats late votes that are in the chain already. `slow`: in epoch 3, a long one,
     nobody hears proposals of one validator, and its votes come late. `rare`: only a third of
-    them get an envelope in epoch 4, which is too few for the others to fetch it."""
+    them get an envelope in epoch 4, which is too few for the others to fetch it. The run ends when
+    so many `epochs` have begun."""
 
     seed: int = 0
     unsure: bool = False
     liar: bool = False
     slow: bool = False
     rare: bool = False
+    epochs: int = 6
 
     @property
     def kind(self) -> str:
@@ -83,7 +84,7 @@ class Changing(BySeed):
 
     def run(self) -> Finding | None:
         world = _Sets(8, planned, self)
-        return _found(world, EPOCHS)
+        return _found(world, self.epochs)
 
     def calm(self) -> Finding | None:
         return _found(_Sets(3, steady, Changing(self.seed)), 3)
@@ -148,7 +149,7 @@ class _Sets(SetWorld):
 
     def go_on(self, epochs: int) -> None:
         """Until so many epochs have begun everywhere, or nothing goes on any more."""
-        end = self.now + PATIENCE_MS
+        end = self.now + epochs * self.genesis.epoch_ms + PATIENCE_MS
         self.wanted_epoch, happened = epochs, 1
         while self.now < end and min(self.epochs()) < epochs:
             while self.changes and happened < min(self.epochs()):
