@@ -1,11 +1,13 @@
 """Worlds that go on after a block has failed, as a node does; and exceptions to plant in them."""
 
 from dataclasses import replace
+from functools import partial
 
 from outcry.exchange.matching import engine
+from outcry.exchange.recovery import find_pauses
 from outcry.exchange.snapshots import take
 from outcry.exchange.types.events import Placed
-from outcry.node.execution.rehearsal import rehearse
+from outcry.node.execution.rehearsal import is_failure_of_block
 from tests.exchange.world import World, restored
 
 
@@ -28,8 +30,19 @@ class Recovering(World):
         except Exception:  # noqa: BLE001  # guard: whatever was planted
             self.recoveries += 1
             self.exchange = restored(self.exchange, before)
-        pauses = rehearse(self.exchange, block)
+        pauses = find_pauses(self.exchange, block, partial(self._executes, before))
         return super().carry_out(replace(block, pauses=pauses))
+
+    def _executes(self, snapshot, block):
+        """Try a block on a copy. A node forks instead, which is slow in a process of many tests."""
+        copy = restored(self.exchange, snapshot)
+        try:
+            copy.apply(block)
+        except Exception as error:  # guard: the failure is what the trial is to find
+            if not is_failure_of_block(error):
+                raise
+            return False
+        return True
 
     @property
     def paused(self):

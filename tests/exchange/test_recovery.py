@@ -382,12 +382,21 @@ def test_any_scheduled_work_can_fail_and_money_still_comes_out(monkeypatch, kind
     assert network.recoveries == 1
 
 
-# ---- what no pause mends ------------------------------------------------------------------------
+# ---- trials, and what no pause mends ------------------------------------------------------------
 
 
 def next_block(network):
     exchange = network.exchange
     return BlockInput(exchange.height + 1, exchange.time_ms, ())
+
+
+def test_trials_in_child_processes_find_the_pause_and_leave_the_exchange_as_it_is(monkeypatch):
+    network = Network()
+    plant(monkeypatch, Expiries, "begin_block")
+    exchange = restored(network.exchange)
+    before = take(exchange)
+    assert list(map(str, rehearse(exchange, next_block(network)))) == ["feature expiries"]
+    assert take(exchange) == before
 
 
 def test_a_block_that_executes_in_its_trial_gets_no_pause():
