@@ -4,6 +4,7 @@ import re
 from collections import Counter
 from contextlib import contextmanager
 from functools import partial
+from itertools import chain
 from unittest.mock import patch
 
 import pytest
@@ -26,6 +27,7 @@ from tests.all_features.test_checks import changed
 pytestmark = pytest.mark.long
 
 SEEDS_MAX = 3_000
+RICH_SEEDS = 113, 170, 341  # these reach every state; after a change of rules the search goes on
 ENDINGS = "filled", "cancelled", "unfilled", "self", "cap", "steps", "closed"
 STATES = {
     *(f"{kind} decided" for kind in ("number", "choice", "average")),
@@ -45,7 +47,7 @@ def seeds():
 
 def test_histories_reach_every_state_and_no_check_fails():
     seen = Counter()
-    for outcome in map(run_history, seeds()):
+    for outcome in map(run_history, chain(RICH_SEEDS, seeds())):
         assert outcome.finding is None, outcome.finding.line
         seen += outcome.seen
         if seen.keys() >= STATES:
