@@ -16,20 +16,25 @@ def scenarios():
     return {one.title: one for one in SCENARIOS}
 
 
+@pytest.fixture(scope="module")
+def search():
+    with Search() as opened:
+        yield opened
+
+
 @pytest.mark.long
 @pytest.mark.parametrize("name", MISTAKES)
-def test_the_search_finds_a_planted_mistake(scenarios, name):
+def test_the_search_finds_a_planted_mistake(search, scenarios, name):
     mistake = MISTAKES[name]
     scenario = scenarios[mistake.scenario]
-    with Search() as search:
-        search.rehearse(scenario)
-        with mistake.planted():
-            results = search.run([scenario], 0, range(CALLS_MAX))
-            found = next(
-                (one for one in results if mistake.check in {it.check for it in one.findings}), None
-            )
-        assert found is not None
-        assert search.play(scenario, 0, found.number).findings == []
+    search.rehearse(scenario)
+    with mistake.planted():
+        results = search.run([scenario], 0, range(CALLS_MAX))
+        found = next(
+            (one for one in results if mistake.check in {it.check for it in one.findings}), None
+        )
+    assert found is not None
+    assert search.play(scenario, 0, found.number).findings == []
 
 
 def test_each_mistake_fits_the_source(scenarios):
