@@ -21,12 +21,28 @@ from outcry.testing import local_node
 from tests.page.browser import DESKTOP, NO_CHROMIUM, WAIT_MS, chromium, open_browser, served
 from tests.page.wallet import connect, funded, install
 
+IDLE_MS = 500
+WITHOUT_PREFETCH = """addEventListener("DOMContentLoaded", () => {
+  for (const list of document.querySelectorAll("meta[name=later]")) list.remove();
+})"""
+
 expect.set_options(timeout=WAIT_MS)
 
 
 def pytest_itemcollected(item):
     if {"cluster", "browser"} & set(item.fixturenames):
         item.add_marker(pytest.mark.process)
+
+
+@pytest.fixture(scope="package", autouse=True)
+def _little_work_in_the_background(tmp_path_factory):
+    """A browser takes its time, and meanwhile a node in this process makes empty blocks and polls
+    its chain. Node.js compiles web/protocol once, rather than for each script."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("outcry.testing._validator.FOLLOW_MS", IDLE_MS)
+        patch.setattr("outcry.testing._node.POLL_MS", IDLE_MS)
+        patch.setenv("NODE_COMPILE_CACHE", str(tmp_path_factory.getbasetemp() / "compiled"))
+        yield
 
 
 @pytest.fixture(scope="package")
@@ -77,6 +93,7 @@ def visit(browser, address_of):
     """A function that opens the page in a browser that has never seen it.
 
     `before(page)` runs ahead of the page, to install a wallet; `url` is used instead of a node's.
+    Only a page that `prefetches` loads the parts that it has not needed yet, which costs seconds.
     """
     contexts, mistakes = [], []
 
@@ -84,9 +101,13 @@ def visit(browser, address_of):
         if "Content Security Policy" in message.text:
             mistakes.append(message.text)
 
-    def open_page(node=0, *, path="", screen=DESKTOP, before=None, url=None, **options):
+    def open_page(
+        node=0, *, path="", screen=DESKTOP, before=None, url=None, prefetches=False, **options
+    ):
         contexts.append(browser.new_context(**{"color_scheme": "dark"} | screen | options))
         contexts[-1].set_default_timeout(WAIT_MS)
+        if not prefetches:
+            contexts[-1].add_init_script(WITHOUT_PREFETCH)
         page = contexts[-1].new_page()
         page.on("pageerror", lambda error: mistakes.append(error.stack or error.message))
         page.on("console", hear)

@@ -25,7 +25,7 @@ def mortal(cluster):
 def arrive(cluster, visit, node, token):
     """The page of somebody who had nothing, and has now deposited 100 of a token."""
     wallet = BrowserWallet(cluster.layout, knows_chain=False)
-    page = visit(node, path=PATH, before=lambda page: install(page, wallet))
+    page = visit(node, path=PATH, prefetches=True, before=lambda page: install(page, wallet))
     page.wallet, dialog = wallet, page.get_by_role("dialog")
     press(page.get_by_role("banner"), "Connect")
     for step in (NAME, "Switch chain", "Get test tokens"):

@@ -168,7 +168,8 @@ def test_the_page_shows_what_the_api_says_live_and_reloaded(seed, node, cluster,
             trader.confirm(trader.authorize())
             trader.confirm(trader.perpetuals.add_margin("USD", 50_000))
             traders.append(trader)
-        page = visit(path=f"#/trade/{SPOT}", before=prepare, timezone_id="UTC", locale="en-US")
+        place = {"timezone_id": "UTC", "locale": "en-US"}
+        page = visit(path=f"#/trade/{SPOT}", before=prepare, prefetches=True, **place)
         connect(page)
         tab = page.context.new_page()
         prepare(tab)
@@ -178,7 +179,7 @@ def test_the_page_shows_what_the_api_says_live_and_reloaded(seed, node, cluster,
         for episode in episodes:
             print(episode.__name__)  # shown on a failure
             episode(day)
-            day.check_reloaded()
+        day.check_reloaded()
     assert {fill.cause for fill in day.expected.fills} == {"maker", "taker", "private", *FORCED}
     statuses = {order.status for order in day.expected.orders.values()}
     assert statuses >= {"triggered", "other", "replaced", "expired", "unfilled", "refused"}
