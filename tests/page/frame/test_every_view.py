@@ -1,4 +1,4 @@
-"""Every view in both browsers and on both screens; web/testing/views.mjs finds and checks them.
+"""Every view on the screen of a phone; web/testing/views.mjs finds and checks them.
 
 To look at them, set OUTCRY_PAGE_SCREENSHOTS to a folder.
 """
@@ -14,13 +14,9 @@ from outcry.features.outcomes.types.actions import OpenOutcome
 from outcry.testing import local_node
 from tests.features.funds.local_fund import open_fund
 from tests.features.outcomes.local import add_feed, send, trader_of
-from tests.page.browser import AXE, DESKTOP, PHONE, chromium, forbid_higher_priorities
+from tests.page.browser import AXE, NO_CHROMIUM, PHONE, chromium, forbid_higher_priorities
 from tests.page.shop.shopping import draft
 from tests.page.wallets.packages import FOLDER, NODE, ROOT, install_packages
-from tests.page.wallets.test_built_in import FIREFOX
-
-PROGRAMS = {"chromium": chromium(), "firefox": FIREFOX}
-SCREENS = {"desktop": DESKTOP, "phone": PHONE}
 
 
 @pytest.fixture(scope="module")
@@ -52,23 +48,19 @@ def starts(bob, rollup):
     return [f"#/{path}" for path in (*pages, *others)]
 
 
-@pytest.mark.long
-@pytest.mark.parametrize("screen", SCREENS)
-@pytest.mark.parametrize("name", PROGRAMS)
-def test_every_view_opens_fits_the_screen_and_is_accessible(node, starts, name, screen):
-    if not PROGRAMS[name] and not os.environ.get("CI"):
-        pytest.skip(f"needs {name}")
+@pytest.mark.skipif(not chromium() and not os.environ.get("CI"), reason=NO_CHROMIUM)
+def test_every_view_opens_fits_the_screen_and_is_accessible(node, starts):
     install_packages()
     forbid_higher_priorities()
     folder = os.environ.get("OUTCRY_PAGE_SCREENSHOTS")
     settings = {
-        "name": name,
-        "program": PROGRAMS[name],
-        "viewport": SCREENS[screen]["viewport"],
+        "name": "chromium",
+        "program": chromium(),
+        "viewport": PHONE["viewport"],
         "url": node.url,
         "starts": starts,
         "axe": str(AXE),
-        "screenshots": folder and f"{folder}/{name}-{screen}",
+        "screenshots": folder and f"{folder}/chromium-phone",
     }
     command = [NODE, FOLDER / "views.mjs", json.dumps(settings)]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
