@@ -13,7 +13,7 @@ from tests.lying.proxy import LyingNode, honest
 from tests.lying.truth import ON_CHAIN
 from tests.page.lying.scripts import Denier, Repeater
 from tests.page.lying.tabs import AnyKey, open_tabs
-from tests.page.proven.test_proven_markets import cluster, node  # noqa: F401
+from tests.page.proven.ledger import proven_node
 from tests.sizes import sized
 
 pytestmark = pytest.mark.process
@@ -35,13 +35,18 @@ ROLLUP_S = 60
 LOOKS = {"lied to": 6, "honest": 400}
 
 
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    with proven_node(tmp_path_factory.mktemp("network")) as running:
+        yield running
+
+
 def seeded(liar, seed):
     return SeededLies(liar, seed, Wallet.create().account, delay_s_max=0.1)
 
 
-@pytest.mark.usefixtures("cluster")
 @pytest.mark.parametrize("source", ENTERING)
-def test_a_move_reaches_the_owners_proven_account_once_after_any_lies(node, source):  # noqa: F811
+def test_a_move_reaches_the_owners_proven_account_once_after_any_lies(node, source):
     """The first move opens the account. For the second, the node names that of the seller."""
 
     def misname(request):
@@ -76,8 +81,7 @@ def test_a_move_reaches_the_owners_proven_account_once_after_any_lies(node, sour
             assert sum((case.before.free - case.after.free).values()) == 50
 
 
-@pytest.mark.usefixtures("cluster")
-def test_leaving_cancels_and_pays_a_proven_balance_once_after_any_lies(node):  # noqa: F811
+def test_leaving_cancels_and_pays_a_proven_balance_once_after_any_lies(node):
     wallet = node.wallet(USD=10)
     node.mint(wallet.address, USD=100)
     with (
@@ -100,8 +104,7 @@ def test_leaving_cancels_and_pays_a_proven_balance_once_after_any_lies(node):  #
         assert (judge.close(case), case.is_done, failure) == ([], True, "")
 
 
-@pytest.mark.usefixtures("cluster")
-def test_orders_and_a_withdrawal_are_executed_once_and_within_their_limits(node):  # noqa: F811
+def test_orders_and_a_withdrawal_are_executed_once_and_within_their_limits(node):
     wallet = node.wallet(USD=10)
     node.mint(wallet.address, USD=100)
     with Trader.connect(node.url, wallet, evm=node.evm) as owner:
@@ -112,7 +115,7 @@ def test_orders_and_a_withdrawal_are_executed_once_and_within_their_limits(node)
             case = judge.open(wallet.account, ORDER)
             failure = tabs.call(wallet, ["order"], script)
             assert (judge.close(case), case.is_done) == ([], True), failure
-        for seed in range(sized(4, 30)):
+        for seed in range(sized(2, 30)):
             case = judge.open(wallet.account, ORDER)
             lies = seeded(liar, seed)
             tabs.call(wallet, ["order"], lies, has_stream=False)

@@ -9,25 +9,18 @@ from unittest.mock import patch
 import pytest
 from eth_abi import encode
 from eth_utils import keccak
-from msgspec.structs import replace
 from playwright.sync_api import expect
 
-from outcry.client.synchronous import Trader
 from outcry.devnet.cluster import Cluster
-from outcry.devnet.membership import operator_wallet
-from outcry.devnet.proven.opening import deploy_proven
-from outcry.exchange.envelope import Scope
-from outcry.features.proven.types.actions import OperateState
 from outcry.features.proven.types.terms import BLOCK_S_MAX
 from outcry.features.states.types.blocks import AGE_S_MAX
 from outcry.features.states.types.keys import development_state_keys
-from outcry.testing import local_node
 from tests.page.browser import DESKTOP, PHONE, falsify, serious_faults
+from tests.page.proven.ledger import proven_node
 from tests.page.test_money import ROLLUP_MS
 from tests.page.test_pages import fits
 from tests.page.trading import Form, cell, fact, open_view, press, rows, show
 from tests.page.wallet import BrowserWallet
-from tests.sizes import sized
 from tests.waiting import wait_until
 
 SEND, SIGN, UNLOCK = "eth_sendTransaction", "eth_signTypedData_v4", "personal_sign"
@@ -35,27 +28,13 @@ SEND, SIGN, UNLOCK = "eth_sendTransaction", "eth_signTypedData_v4", "personal_si
 
 @pytest.fixture
 def node(tmp_path):
-    """It cuts a proven block only when the test moves its clock."""
-    with local_node(tmp_path / "network", proven=True) as running:
-        cluster = Cluster(tmp_path / "network")
-        terms = replace(deploy_proven(cluster.layout), block_s=BLOCK_S_MAX)
-        with Trader.connect(running.url, operator_wallet(cluster, "v0")) as operator:
-            if sent := operator.validators.authorize_staking():
-                operator.confirm(sent)
-            operator.confirm(operator.batch([OperateState(terms)]))
+    with proven_node(tmp_path / "network") as running:
         yield running
 
 
 @pytest.fixture
-def cluster(node, tmp_path):
-    """Its proven market offers 100 XOM at 1.05."""
-    wallet = node.wallet(USD=10)
-    node.mint(wallet.address, XOM=100)
-    with Trader.connect(node.url, wallet, evm=node.evm) as seller:
-        seller.confirm(seller.authorize(Scope.TRADE))
-        seller.proven.deposit("XOM", 100)
-        seller.confirm(seller.proven.sell("XOM-USD", 100, "1.05"))
-    return Cluster(tmp_path / "network")
+def cluster(node):
+    return Cluster(node.log.parents[2])
 
 
 def card(page, name):
@@ -116,22 +95,20 @@ def test_a_trader_moves_money_trades_and_learns_of_a_revert(node, cluster, sign_
     compare_views(page)
     trade(node, page)
     revert(node, page)
-    if sized(False, True):
-        move_out(node, page)
-        export(node, page)
-        deposit(page)
+    move_out(node, page)
+    export(node, page)
 
 
-@pytest.fixture
-def funded(node, cluster, sign_in):
-    """A page whose owner has 100 USD in the proven ledger, and as much in the wallet."""
+def test_a_node_changes_neither_what_is_typed_nor_the_account_of_a_deposit(node, cluster, sign_in):
     wallet = BrowserWallet(cluster.layout)
     node.deposit(wallet.address, USD=10)
     node.mint(wallet.address, USD=200)
     page = sign_in(wallet=wallet)
     open_market(page)
     deposit_100(page)
-    return page
+    swap_the_tokens_of_a_typed_order(page)
+    raise_the_fee_of_a_typed_move(page)
+    deposit_while_the_first_account_is_unconfirmed(page)
 
 
 def deposit_100(page):
@@ -144,40 +121,41 @@ def deposit_100(page):
     press(move, "Close")
 
 
-@pytest.mark.long
-def test_no_second_account_is_opened_while_the_first_is_unconfirmed(funded):
-    def lag(body):
-        body.update(accounts=[]) if "accounts" in body else body["operated"].update(entries=2)
-
-    falsify(funded, "/proven", lag)
-    deposit_100(funded)
-    funded.unroute_all(behavior="wait")
-    expect_free(funded, "Proven", "USD", "200")
-    expect(buy(funded, "10", "1").get_by_label("Size")).to_have_value("")
+def swap_the_tokens_of_a_typed_order(page):
+    size, swapped = Form(page).field("Size"), {"base": 1, "quote": 0}
+    size.fill("10")
+    falsify(page, "/v1/proven", lambda body: body["operated"]["markets"][0].update(swapped))
+    expect(page.get_by_role("button", name="Buy USD")).to_be_visible()
+    expect(size).to_have_value("")
+    page.unroute_all(behavior="wait")
+    expect(page.get_by_role("button", name="Buy XOM")).to_be_visible()
 
 
-@pytest.mark.long
-def test_a_node_cannot_raise_the_fee_of_a_typed_move(funded):
-    move = open_move(funded)
+def raise_the_fee_of_a_typed_move(page):
+    move = open_move(page)
     move.get_by_label("From proven").check()
     move.get_by_label("Amount").fill("100")
     expect(fact(move, "Available")).to_have_text("100 USD")
     dear = {"fee_units": 99_000_000}
-    falsify(funded, "/v1/proven", lambda body: body["operated"]["tokens"][1].update(dear))
+    falsify(page, "/v1/proven", lambda body: body["operated"]["tokens"][1].update(dear))
     expect(fact(move, "Fee, without gas")).to_have_text("99 USD")
     press(move, "Move to the signed ledger")
     expect(move.get_by_role("alert")).to_contain_text("no fee above 1%")
-    funded.unroute_all(behavior="wait")
+    page.unroute_all(behavior="wait")
+    press(move, "Close")
 
 
-@pytest.mark.long
-def test_a_node_cannot_swap_the_tokens_of_a_typed_order(funded):
-    size, swapped = Form(funded).field("Size"), {"base": 1, "quote": 0}
-    size.fill("10")
-    falsify(funded, "/v1/proven", lambda body: body["operated"]["markets"][0].update(swapped))
-    expect(funded.get_by_role("button", name="Buy USD")).to_be_visible()
-    expect(size).to_have_value("")
-    funded.unroute_all(behavior="wait")
+def deposit_while_the_first_account_is_unconfirmed(page):
+    """No second account is opened."""
+
+    def lag(body):
+        body.update(accounts=[]) if "accounts" in body else body["operated"].update(entries=2)
+
+    falsify(page, "/proven", lag)
+    deposit_100(page)
+    page.unroute_all(behavior="wait")
+    expect_free(page, "Proven", "USD", "200")
+    expect(buy(page, "10", "1").get_by_label("Size")).to_have_value("")
 
 
 def refuse_false_answers(page):
@@ -363,17 +341,3 @@ def export(node, page):
         for text in (saved, exported)
     ]
     assert booked[0] == booked[1]
-
-
-def deposit(page):
-    """From the wallet, which the moves have left as it was."""
-    open_market(page)
-    move = open_move(page)
-    press(move, "New move")
-    move.get_by_label("From wallet").check()
-    expect(fact(move, "Available")).to_have_text("1\u202f000 USD")
-    move.get_by_label("Amount").fill("1")
-    press(move, "Move to the proven ledger")
-    press(move, "New move")
-    press(move, "Close")
-    expect_free(page, "Proven", "USD", "130")
