@@ -1,6 +1,5 @@
-"""A seller, a buyer on a phone and an arbiter, in three browsers through three nodes."""
+"""A seller, a buyer on a phone and an arbiter, in three browsers."""
 
-import pytest
 from playwright.sync_api import expect
 
 from tests.page.browser import PHONE
@@ -23,8 +22,6 @@ from tests.page.test_private import say, until, words
 from tests.page.trading import fact, press
 from tests.page.wallet import funded_many
 
-pytestmark = pytest.mark.cluster
-
 TITLE = "Brass desk lamp"
 
 
@@ -32,9 +29,9 @@ def test_an_item_is_listed_bought_and_reviewed_and_a_second_one_is_disputed(clus
     wallets = funded_many(cluster.layout, 3)
     with program(cluster, wallets[2]) as third:
         third.confirm(third.marketplace.register_arbiter(1_000, 2, ["en"]))
-        seller = sign_in(0, wallet=wallets[0], path="#/shop/sell/new")
-        buyer = sign_in(-1, wallet=wallets[1], path="#/shop", screen=PHONE, color_scheme="light")
-        arbiter = sign_in(len(cluster.state.nodes) // 2, wallet=wallets[2], path="#/shop/cases")
+        seller = sign_in(wallet=wallets[0], path="#/shop/sell/new")
+        buyer = sign_in(wallet=wallets[1], path="#/shop", screen=PHONE, color_scheme="light")
+        arbiter = sign_in(wallet=wallets[2], path="#/shop/cases")
         list_lamp(seller)
         until(buyer, lambda: third.marketplace.search("brass").listings)
         find_lamp(buyer)
