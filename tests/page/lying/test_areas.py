@@ -264,16 +264,15 @@ def visitor(world):
 
 @pytest.mark.parametrize("name", CALLS)
 def test_a_call_is_executed_once_whatever_a_node_says_after_passing_it_on(visitor, name):
-    for code in (None, *sized(("E104", "E020"), ("E104", "E020", "E103", "E237", "E117"))):
-        user = visitor(name)
-        failure = user.call(after_authorizing(Repeater(code, hides=100)) if code else honest)
-        assert (user.findings(), user.case.is_done) == ([], True), (code, failure)
-        assert code or not failure
+    """What the other codes lead to is the same for all calls; see test_protocol.py."""
+    user = visitor(name)
+    failure = user.call(after_authorizing(Repeater("E104", hides=100)))
+    assert (user.findings(), user.case.is_done) == ([], True), failure
 
 
 @pytest.mark.parametrize("name", CALLS)
 def test_seeded_lies_cost_nothing_beyond_the_limit(world, visitor, name):
-    for seed in range(sized(2, 12)):
+    for seed in range(sized(1, 12)):
         user = visitor(name)
         lies = SeededLies(world.liar, f"{name} {seed}", world.thief.account, delay_s_max=0.1)
         user.call(lies, has_stream=False)

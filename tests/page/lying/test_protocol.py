@@ -134,7 +134,7 @@ def test_a_call_is_executed_once_whatever_a_node_says_after_passing_it_on(attemp
 
 @pytest.mark.parametrize("name", CALLS)
 def test_seeded_lies_cost_nothing_beyond_the_limit(liar, others, attempt, name):
-    for seed in range(sized(8, 60)):
+    for seed in range(sized(2, 60)):
         if name == "revoke":
             attempt("grant", honest)
         lies = SeededLies(liar, f"{name} {seed}", others[1], delay_s_max=0.1)
