@@ -106,18 +106,21 @@ class _Rough(int):
 
 def rehearse(scenario: Scenario, world: World) -> Rehearsal:
     """Play a scenario twice without lies. Errors: `RehearsalFailed`."""
-    cases, keys = [], []
-    for _ in range(2):
-        user = scenario.prepare(world)
-        case = world.judge.open(user.wallet.account, Intent({}))
-        ending = scenario.play(user)
-        world.liar.captured.clear()  # an honest node delivers nothing that it has refused
-        world.judge.close(case)
-        if ending.word != DONE or not case.executed:
-            raise RehearsalFailed(f"{scenario.title}: {ending.word}: {ending.text}")
-        cases.append(case)
-        keys.append(user.wallet.trading.public)
-    return Rehearsal(*cases, keys[0], scenario)
+    first, user = play_honestly(scenario, world)
+    second, _ = play_honestly(scenario, world)
+    return Rehearsal(first, second, user.wallet.trading.public, scenario)
+
+
+def play_honestly(scenario: Scenario, world: World) -> tuple[Case, User]:
+    """Play a scenario without lies, and return its case and its user. Errors: `RehearsalFailed`."""
+    user = scenario.prepare(world)
+    case = world.judge.open(user.wallet.account, Intent({}))
+    ending = scenario.play(user)
+    world.liar.captured.clear()  # an honest node delivers nothing that it has refused
+    world.judge.close(case)
+    if ending.word != DONE or not case.executed:
+        raise RehearsalFailed(f"{scenario.title}: {ending.word}: {ending.text}")
+    return case, user
 
 
 def _fields(value: Any, path: Path = ()) -> Iterator[tuple[Path, Any]]:
