@@ -252,6 +252,36 @@ def test_moderators_decide_and_anybody_reads_the_history(sign_in, visit, wallets
     assert serious_faults(reader) == []
 
 
+def test_a_refused_message_is_explained_and_stays_and_none_is_sent_twice(sign_in, wallets, program):
+    owner = program()
+    room = open_room(owner, slow_s=600)
+    page = sign_in(wallet=next(wallets))
+    enter(page, room)
+    field(page).fill("🙂" * 4_000)
+    field(page).press("Enter")
+    expect(field(page)).to_have_accessible_description(re.compile(r"13\s952 bytes too long"))
+    expect(field(page)).to_have_value("🙂" * 4_000)
+    assert not any(page.get_by_role("region", name="Chat").evaluate(LAYOUT).values())
+
+    def lose_the_answer(route):
+        route.fetch()
+        route.abort()
+
+    page.route("**/v1/chat?*", lose_the_answer)
+    field(page).fill("only once")
+    field(page).press("Enter")
+    expect(page.locator(".composer [role=alert]")).to_contain_text("it will not appear twice")
+    page.unroute_all(behavior="wait")
+    write(page, "only once")
+    expect(message(page, "only once")).to_have_count(1)
+
+    field(page).fill("too soon")
+    field(page).press("Enter")
+    expect(page.locator(".composer [role=alert]")).to_contain_text("Send it again in 10 min")
+    expect(field(page)).to_have_value("too soon")
+    assert [one.text for one in owner.history(room)] == ["only once"]
+
+
 def test_what_people_write_stays_text_and_in_its_place(sign_in, wallets, program):
     sdk = program()
     room = open_room(sdk, about=SCRIPTS)

@@ -1,14 +1,18 @@
 """The market's bar, ladder, trades and chart show what the validators have, and act on it."""
 
+import json
+import os
 import re
 import secrets
 from contextlib import ExitStack
+from decimal import Decimal
 
 import pytest
 from playwright.sync_api import expect
 
 from outcry.client import Wallet
 from outcry.client.synchronous import Trader
+from outcry.devnet.steering import steer
 from tests.client.terms.trusting import accept_any
 from tests.page.browser import PHONE, serious_faults
 from tests.page.trading import confirm_terms
@@ -16,6 +20,7 @@ from tests.page.wallet import funded_many
 from tests.waiting import wait_until
 
 STALE = re.compile("stale")
+MINUTE_MS = 60_000
 
 
 @pytest.fixture(scope="module")
@@ -175,6 +180,35 @@ def test_the_depth_chart_adds_up_all_orders_for_keys_and_fingers(visit, symbol, 
     maker.confirm(maker.cancel_all(symbol))
 
 
+def test_the_mark_is_drawn_and_takes_the_place_of_a_stale_trade(visit, outcry_node):
+    node, market = outcry_node, "XOM-PERP"
+    page = visit(url=f"{node.url}/", path=f"#/trade/{market}")
+    headline, legend = page.locator(".market-last > *"), page.locator(".plot-legend")
+    expect(headline).to_have_text(["Mark", "1.00000"])
+    expect(page.locator(".plot .empty")).to_be_hidden()
+    for way in ("buy", "sell"):
+        with Trader.connect(node.url, node.wallet(USD=100)) as trader:
+            trader.confirm(trader.authorize())
+            trader.confirm(trader.perpetuals.add_margin("USD", 100))
+            place(trader, market, f"{way} 100 1")
+    expect(headline).to_have_text(["Last price", "1.00000"])
+    node.advance(130, step=2.5)
+    expect(headline).to_have_text(["Mark", "1.00000"])
+    node.set_price("XOM", "1.01")
+    expect(page).to_have_title(f"1.01000 {market} · Outcry")
+    expect(figure(page, "change")).to_have_text("+1.00%")
+    expect(legend).to_contain_text("Mark 1.01000")
+
+    page.reload()
+    expect(legend).to_contain_text("Mark 1.01000")
+    canvas = page.locator(".plot-canvas canvas").nth(1)
+    back = 5.5 * 24  # three free candles, then the middle of the third from the end
+    canvas.hover(position={"x": canvas.bounding_box()["width"] - back, "y": 100})
+    expect(legend).to_contain_text("Mark 1.00000")
+    page.get_by_title("Markets").click()
+    expect(page.get_by_role("row", name=market)).to_contain_text("1.01000+1.00%")
+
+
 def test_a_wrong_book_is_never_shown_and_a_lost_node_greys_the_prices(visit, symbol, maker):
     place(maker, symbol, "buy 5 9.99")
     links, lies, is_cut = [], ["[999,6]"], []
@@ -220,6 +254,33 @@ def test_a_wrong_book_is_never_shown_and_a_lost_node_greys_the_prices(visit, sym
     is_cut.clear()
     expect_rows(page, "Bids", "9.99 7 7")
     expect(book).not_to_have_class(STALE)
+
+
+def test_older_candles_come_as_the_chart_is_scrolled_back(visit, symbol, maker, taker):
+    """No test can wait for hours of trades, so all but the newest candle are made up."""
+    place(maker, symbol, "sell 1 10")
+    place(taker, symbol, "buy 1 10")
+    asked = []
+
+    def answer(route):
+        real, to = route.fetch().json(), int(re.search(r"to=(\d+)", route.request.url)[1])
+        prices = dict.fromkeys(("open", "high", "low", "close"), 1_000)
+        made = {**prices, "volume": 1, "quote_volume": 10**7, "trades": 1}
+        older = [made | {"start_ms": to - back * MINUTE_MS} for back in range(200, 0, -1)]
+        asked.append((to, real["candles"]))
+        body = json.dumps(real | {"candles": older})
+        route.fulfill(body=body, headers={"access-control-allow-origin": "*"})
+
+    page = visit(path=f"#/trade/{symbol}", before=lambda new: new.route("**/candles?*", answer))
+    chart = page.get_by_role("img", name=f"Candles of {symbol}")
+    expect(chart).to_have_accessible_name(re.compile(": 201"))
+    for _ in range(200):
+        if len(asked) > 1:
+            break
+        chart.press("ArrowLeft")
+    expect(chart).to_have_accessible_name(re.compile(": 401"))
+    start = maker.candles(symbol)[0].start_ms
+    assert asked == [(start, []), (start - 200 * MINUTE_MS, [])]
 
 
 def test_own_orders_are_marked_and_moved_by_mouse_keys_and_finger(sign_in, symbol, people, maker):
@@ -277,3 +338,61 @@ def test_own_orders_are_marked_and_moved_by_mouse_keys_and_finger(sign_in, symbo
     assert ask.bounding_box()["height"] >= 40
     ask.tap()
     expect(phone.get_by_role("dialog").get_by_role("textbox", name="Price")).to_have_value("12.00")
+
+
+def test_a_perpetual_market_shows_its_mark_exits_and_liquidations(cluster, sign_in, people, maker):
+    market, (trader, wallet) = "XOM-PERP", people[2]
+    page = sign_in(wallet=wallet, path=f"#/trade/{market}")
+    expect(figure(page, "Mark")).to_have_text(re.compile(r"\d"))
+    start = round(Decimal(figure(page, "Mark").inner_text()), 3)
+
+    def at(percent):
+        return f"{start * percent / 100:.5f}"
+
+    try:
+        steer(cluster.layout, {"XOM": at(100)})
+        expect(figure(page, "Index")).to_have_text(at(100))
+        expect(figure(page, "Funding")).to_have_text(re.compile(r"\d\.\d{4}% (1:)?\d\d:\d\d"))
+        expect(page.locator(".market-state")).to_be_empty()
+        maker.confirm(maker.perpetuals.add_margin("USD", "1000"))
+        trader.confirm(trader.perpetuals.add_margin("USD", round(start * 11, 2)))
+        trader.confirm(trader.perpetuals.set_leverage(market, 10))
+        place(maker, market, f"sell 100 {at(100)}")
+        place(trader, market, f"buy 100 {at(100)}")
+        trader.confirm(trader.perpetuals.protect(market, take_profit=at(104), stop_loss=at(80)))
+        page.get_by_role("button", name="Fit orders").click()
+        expect(page.get_by_role("slider", name="Take-profit 100")).to_be_visible()
+        stop = page.get_by_role("slider", name="Stop-loss 100")
+        expect(stop).to_have_attribute("aria-valuetext", at(80))
+        ticks = int(stop.get_attribute("aria-valuenow"))
+        stop.press("ArrowDown")
+        stop.press("Enter")
+        expect(stop).to_have_attribute("aria-disabled", "false")
+        assert min(order.trigger for order in trader.waiting_orders()) == ticks - 1
+
+        steer(cluster.layout, {"XOM": at(96)})
+        expect(figure(page, "Mark")).to_have_text(at(96))
+        place(maker, market, f"buy 100 {at(93)}")
+        steer(cluster.layout, {"XOM": at(93)})
+        page.get_by_role("tab", name="Trades").click()
+        expect(
+            page.get_by_role("table", name="Trades").get_by_title("Liquidation").first
+        ).to_be_visible()
+
+        steer(cluster.layout, {"XOM": at(110)})
+        expect(page.locator(".market-state")).to_contain_text("Halted The market is halted")
+    finally:
+        steer(cluster.layout, {"XOM": None})
+
+
+def test_a_halted_spot_market_says_when_it_reopens_and_at_what_price(visit, maker, taker):
+    market = "ALERT-USD"
+    if os.environ.get("OUTCRY_PAGE_DEVNET") and market not in maker.symbols():
+        pytest.skip(f"the devnet in OUTCRY_PAGE_DEVNET has no {market}")
+    place(maker, market, "sell 1 1", "sell 5 1.5")
+    place(taker, market, "buy 1 1")
+    place(taker, market, "buy 3 1.5")
+    page = visit(path=f"#/trade/{market}")
+    expect(page.locator(".market-state")).to_have_text(re.compile(r"Halted .* (09|10):\d\d"))
+    expect(page.locator(".market-auction")).to_contain_text(re.compile(r"3\.?0* XOM at 1\.50"))
+    expect(page.get_by_role("grid")).to_contain_text("Orders wait for the auction")

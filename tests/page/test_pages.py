@@ -14,7 +14,7 @@ from outcry import Wallet
 from outcry.client.synchronous import Trader
 from outcry.exchange.envelope import Scope
 from tests.page.browser import PHONE, serious_faults
-from tests.page.wallet import WAIT_S, funded_many
+from tests.page.wallet import WAIT_S, BrowserWallet, funded_many
 from tests.waiting import wait_until
 
 pytestmark = pytest.mark.cluster
@@ -154,6 +154,12 @@ def settled(text):
         for line in csv.reader(text.splitlines())
         if not line[2].startswith(("funding", "unrealised"))
     ]
+
+
+def test_an_address_without_a_deposit_has_no_portfolio(cluster, visit):
+    page = visit(path="#/portfolio", screen=PHONE)
+    watch(page, BrowserWallet(cluster.layout).address)
+    expect(page.get_by_text("This address has no account yet")).to_be_visible()
 
 
 def test_a_visitor_is_told_that_the_network_has_a_successor(visit):

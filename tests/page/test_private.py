@@ -9,9 +9,9 @@ import pytest
 from playwright.sync_api import expect
 
 from outcry import Wallet
-from outcry.chat.bodies import Attach
+from outcry.chat.bodies import Attach, Retract
 from outcry.client.synchronous import Trader
-from outcry.primitives.ipfs.cid import to_text
+from outcry.primitives.ipfs.cid import from_text, to_text
 from tests.page.browser import WAIT_MS, serious_faults
 from tests.page.wallet import connect, funded_many, install
 
@@ -135,6 +135,39 @@ def test_a_browser_begins_a_talk_with_the_sdk(visit, cluster, terminal, tmp_path
     page.clock.fast_forward(BRIEF_MS)
     lasting = ["hello from the page 🌍", "hello from Python", "after the reload"]
     expect(words(page)).to_have_text(lasting)
+
+
+def test_the_sdk_begins_a_talk_and_a_group_that_moves(visit, cluster, terminal):
+    alice, bob, carol = funded_many(cluster.layout, 3, FUNDS)
+    (_, founder), (_, third) = terminal(bob), terminal(carol)
+    page, room = enter(visit, alice), f"@{alice.address}"
+
+    founder.say(room, "are you there?")
+    button(page, "Accept").click()
+    expect(words(page)).to_have_text(["are you there?"])
+    say(page, "I am")
+    heard(page, founder, room, "I am")
+    secret = founder.say(room, "a secret")
+    expect(page.locator(".messages [aria-live=polite]")).to_contain_text("a secret")
+    founder.say(room, Retract(from_text(secret)))
+    expect(page.locator(".messages")).not_to_contain_text("a secret")
+    button(page, "All private rooms").click()
+
+    desk = founder.found("desk")
+    for member in (alice, carol):
+        founder.invite(desk, member.address)
+    until(page, lambda: third.invitations)
+    third.join(desk)
+    button(page, "Accept").click()
+    say(page, "for three")
+    heard(page, third, desk, "for three")
+
+    founder.remove(desk, carol.address)
+    founder.say(desk, "carol is out")
+    expect(words(page).last).to_have_text("carol is out")
+    say(page, "for two")
+    heard(page, founder, desk, "for two")
+    assert [one.text for one in third.history(desk)] == ["for three"]
 
 
 @pytest.mark.long

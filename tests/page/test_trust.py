@@ -144,3 +144,12 @@ def test_a_node_that_tells_something_else_raises_the_alarm(visit, liar):
     page.reload()  # the node is remembered
     expect(alarm).to_contain_text("different networks")
     expect(alarm).to_be_in_viewport(ratio=1)
+
+
+def test_without_a_second_node_the_page_says_so(visit):
+    def hide_the_others(page):
+        page.route("**/v1/directory*", lambda route: route.abort())
+
+    page = visit(before=hide_the_others)
+    page.get_by_role("button", name="No second node").click()
+    expect(page.get_by_role("dialog")).to_contain_text("Add one that somebody else runs")

@@ -8,8 +8,9 @@ from playwright.sync_api import expect
 from outcry.client.synchronous import Trader
 from outcry.devnet.cluster import Cluster
 from outcry.testing import local_node
-from tests.page.browser import serious_faults
+from tests.page.browser import PHONE, serious_faults
 from tests.page.test_market import middle
+from tests.page.test_pages import fits
 from tests.page.trading import press
 
 MARKET = "XOM-USD"
@@ -93,3 +94,22 @@ def test_indicators_and_lines_are_remembered_for_their_market(visit):
     level.press("Delete")
     expect(level).to_have_count(0)
     expect(line(page, "Trend line")).to_have_count(1)
+
+
+def test_a_finger_draws_moves_and_deletes_a_line(visit):
+    page = visit(path=PATH, screen=PHONE, color_scheme="light")
+    add_indicators(page, "Bollinger", "RSI")
+    press(page.get_by_role("dialog"), "Close")
+    page.get_by_role("button", name="Draw a horizontal line").tap()
+    page.locator(".sketch").tap()
+    level = line(page, "Horizontal line")
+    placed, (x, y) = ticks(level), middle(level)
+    screen = page.context.new_cdp_session(page)
+    for kind, heights in ("Start", [y]), ("Move", [y - 20]), ("Move", [y - 40]), ("End", []):
+        points = [{"x": x, "y": height} for height in heights]
+        screen.send("Input.dispatchTouchEvent", {"type": f"touch{kind}", "touchPoints": points})
+    expect(level).not_to_have_attribute("aria-valuenow", f"{placed}")
+    assert fits(page)
+    assert serious_faults(page) == []
+    page.get_by_role("button", name="Delete line").tap()
+    expect(level).to_have_count(0)

@@ -102,6 +102,14 @@ def test_two_tabs_notify_once_of_each_kind_and_give_details_only_if_asked(
     assert mention.split(maxsplit=1)[1] == f"has written to you in {PERPETUAL}."
 
 
+def test_a_browser_without_notifications_says_so(visit):
+    page = visit(
+        path="#/explorer", before=lambda it: it.add_init_script("delete self.Notification")
+    )
+    press(page, BELL)
+    expect(page.get_by_role("dialog")).to_contain_text("cannot show notifications")
+
+
 def test_the_enter_that_ends_a_composition_sends_nothing(node, sign_in):
     page = sign_in(path=f"#/trade/{SPOT}")
     authorized_ms = node.time_ms  # `set_price` may have moved it ahead of the browser's clock

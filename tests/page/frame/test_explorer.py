@@ -5,7 +5,8 @@ import re
 from playwright.sync_api import expect
 
 from outcry.primitives.ipfs.cid import from_text
-from tests.page.browser import serious_faults
+from tests.page.browser import PHONE, serious_faults
+from tests.page.test_pages import fits
 from tests.page.trading import fact, open_view, rows
 from tests.waiting import recorded_block
 
@@ -46,3 +47,10 @@ def test_one_search_finds_blocks_envelopes_accounts_and_validators(node, bob, vi
     for text in ("nobody", "9" * 15, "9" * 42, "0x" + "ab" * 32, block["batch"], "../status?%"):
         search(page, text)
         expect(page.get_by_role("main")).to_contain_text("has found nothing")
+
+
+def test_a_rollup_block_lists_its_withdrawals(rollup, visit):
+    page = visit(path=f"#/explorer/rollup/{rollup}", screen=PHONE)
+    expect(rows(page, "Withdrawals")).to_contain_text("30 USD")
+    assert serious_faults(page) == []
+    assert fits(page)

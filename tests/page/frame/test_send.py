@@ -1,5 +1,7 @@
 """Paying another account from the page."""
 
+import re
+
 import pytest
 from playwright.sync_api import expect
 
@@ -8,6 +10,10 @@ from tests.page.test_liquidity import field, free
 from tests.page.test_money import open_account
 from tests.page.trading import fact, press
 from tests.page.wallet import funded
+
+SUBMISSIONS = re.compile(r"/v1/envelopes(\?|$)")
+HAS_PAYMENT = "Object.keys(localStorage).some((key) => key.startsWith('outcry.payment.'))"
+REFUSAL = {"error": {"code": "E105", "message": "the balance is too low", "next": "deposit"}}
 
 
 @pytest.fixture
@@ -55,6 +61,26 @@ def test_a_name_is_paid_after_a_review_and_max_sends_the_rest(page, bob):
     dialog.get_by_role("link", name="View in the explorer").click()
     expect(fact(page, "State")).to_contain_text("Executed")
     assert dollars(bob, address) == before + 100
+
+
+def test_a_retry_after_a_false_refusal_and_a_reload_sends_the_same_bytes(page, bob):
+    sent = []
+
+    def refuse_once(route):
+        if not page.evaluate(HAS_PAYMENT):  # the key's authorization
+            return route.continue_()
+        sent.append(route.request.post_data)
+        return route.fulfill(status=400, json=REFUSAL) if len(sent) == 1 else route.continue_()
+
+    page.route(SUBMISSIONS, refuse_once)
+    review(dialog := open_send(page), "bob", "30")
+    press(dialog, "Confirm and send")
+    expect(dialog).to_contain_text("may still be executed")
+    page.reload()
+    press(open_send(page), "Try again")
+    expect(dialog).to_contain_text("The recipient has the money")
+    assert len(sent) > len(set(sent)) == 1
+    assert dollars(bob, page.wallet.address) == 70
 
 
 def test_a_payment_that_cannot_be_stored_is_not_sent(page, bob):

@@ -10,7 +10,7 @@ from outcry.devnet.cluster import Cluster
 from outcry.exchange.types.actions import Lifetime, Side
 from outcry.features.credentials.types.requirements import ClaimRequirement
 from outcry.features.feeds.types.actions import VoidFeeds
-from outcry.features.outcomes.types.actions import PlaceOutcome, SetOutcomeAccess
+from outcry.features.outcomes.types.actions import OpenOutcome, PlaceOutcome, SetOutcomeAccess
 from outcry.testing import local_node
 from tests.features.feeds.world import MATCH
 from tests.features.outcomes import local
@@ -155,3 +155,25 @@ def test_a_trader_opens_markets_trades_and_is_paid(node, cluster, sign_in):
     expect(page.get_by_text("Each contract of either side pays 0.50 USD")).to_be_visible()
     page.evaluate("location.hash = '#/outcomes/99'")
     expect(page.get_by_text("This node knows no such market")).to_be_visible()
+
+
+def test_a_long_list_is_paged(visit):
+    with local_node() as node, local.trader_of(node, node.wallet(USD=3_000)) as opener:
+        feed = local.add_feed(node, **TIMES)
+        for target in range(21):
+            local.send(opener, OpenOutcome(feed, target, fee_max=10**12))
+        page = visit(url=node.url, path="/#/outcomes")
+        press(page, "Older")
+        expect(rows(page, "Markets")).to_have_count(1)
+        expect(rows(page, "Markets")).to_contain_text("above 0")
+        press(page, "Newer")
+        expect(rows(page, "Markets")).to_have_count(20)
+
+
+def test_a_halted_market_says_why(visit):
+    with local_node() as node, local.trader_of(node) as opener:
+        local.send(opener, OpenOutcome(local.add_feed(node, **TIMES), 1, fee_max=10**12))
+        local.halt_by_a_move(node)
+        page = visit(url=node.url, path="/#/outcomes/1")
+        expect(page.get_by_text("Halted", exact=True)).to_be_visible()
+        expect(page.get_by_text("takes no orders, because operators are moving")).to_be_visible()

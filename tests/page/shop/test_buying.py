@@ -28,7 +28,7 @@ from tests.page.shop.shopping import (
     step,
     take,
 )
-from tests.page.test_private import words
+from tests.page.test_private import until, words
 from tests.page.trading import fact, press
 from tests.page.wallet import funded
 
@@ -131,6 +131,28 @@ def test_goods_are_paid_for_only_with_a_country_that_is_served(other, sign_in):
     page.get_by_label("Name and address").fill(ADDRESS)
     pay_button(page).click()
     assert other.marketplace.order_note(paid_number(page)).address == f"{ADDRESS}\nGermany"
+
+
+def test_a_payment_that_outlives_its_tab_is_not_made_again(other, sign_in):
+    page = sign_in(path=f"#/shop/listing/{other.marketplace.publish(draft('Kettle'))}")
+    sent = []
+
+    def hold_payment(route):
+        sent.append((route.request.url, route.request.post_data_json))
+        if len(sent) == 1:  # the key's authorization
+            route.continue_()
+        else:
+            route.abort()
+
+    page.route("**/v1/envelopes?*", hold_payment)
+    check_out(page)
+    pay_button(page).click()
+    url, payment = until(page, lambda: sent[1:])[0]
+    page.reload()
+    expect(page.get_by_text("Your payment is under way")).to_be_visible()
+    expect(page.get_by_role("button", name="Buy now")).to_be_disabled()
+    page.request.post(url, data=payment)
+    assert [paid_number(page)] == [one.number for one in purchases(other, page)]
 
 
 def test_a_buyer_pays_only_for_the_revision_that_was_shown_and_can_read_it_later(other, sign_in):

@@ -3,6 +3,7 @@
 import io
 import json
 from dataclasses import replace
+from pathlib import Path
 
 from PIL import ExifTags, Image
 from playwright.sync_api import expect
@@ -93,6 +94,19 @@ def list_lamp(page):
     check_view(page, "form")
     press(page, "Publish")
     expect(cell(rows(page, "Your listings"), "Stock")).to_have_text("4")
+
+
+def test_the_preview_of_an_export_names_kinds_currency_and_drafts(sign_in):
+    samples = Path(__file__).parents[2] / "features/marketplace/sheets"
+    page = sign_in(path="#/shop/sell/import")
+    press(page, "I accept these terms")
+    pounds = (samples / "etsy.csv").read_bytes().replace(b"USD", b"GBP")
+    choose(page, "Choose a CSV file", {"etsy.csv": pounds})
+    expect(page.get_by_text("prices in GBP cannot be listed in USD")).to_be_visible()
+    choose(page, "Choose a CSV file", {"woo.csv": (samples / "woocommerce.csv").read_bytes()})
+    expect(rows(page, "Preview", "Songs", "Digital goods", "9.00 USD")).to_be_visible()
+    expect(page.get_by_text("draft, private, pending, hidden")).to_be_visible()
+    check_view(page, "export")
 
 
 def test_a_seller_on_a_phone_imports_once_and_becomes_known(cluster, sign_in):

@@ -7,7 +7,7 @@ from tests.page.browser import PHONE, serious_faults
 from tests.page.trading import Form, fact, press, program, rows
 from tests.page.wallet import funded_many
 
-MARKET = "XOM-USD"
+MARKET, PERPETUAL = "XOM-USD", "BTC-PERP"
 
 
 @pytest.fixture
@@ -68,3 +68,28 @@ def test_scaled_and_twap_orders_are_previewed_followed_and_cancelled(traders):
     form.send.click()
     page.get_by_role("tab", name="Orders").click()
     expect(running).to_contain_text("2 of 3 orders open, 20.00 left")
+
+
+def test_in_a_perpetual_market_they_bring_their_margin_along(traders):
+    page, trader = traders
+    page.evaluate(f"location.hash = '#/trade/{PERPETUAL}'")
+    form, running = Form(page), page.get_by_role("list", name="Running")
+    form.choose("Isolated", "Scale")
+    expect(form.element).to_contain_text("use the cross margin")
+    form.choose("Cross")
+    expect(form.field("Start price")).not_to_have_value("")
+    start = int(float(form.field("Start price").input_value()))
+    form.element.get_by_role("checkbox", name="whole").uncheck()
+    fill(form, {"End price": f"{start - 900}"})
+    press(form.element, "75%")
+    form.place()
+    expect(running).to_contain_text("10 of 10 orders open")
+    form.choose("TWAP")
+    fill(form, {"Limit price": f"{start}"})
+    form.place(size="0.01")
+    expect(running).to_contain_text("0.000 of 0.010 filled")
+    assert len(trader.orders(PERPETUAL)) == 10
+
+    page.evaluate(f"location.hash = '#/trade/{MARKET}'")
+    press(form.element.locator(".elsewhere", has_text="In the cross margin"), "Move")
+    expect(page.get_by_role("button", name="Move to the free balance")).to_be_visible()

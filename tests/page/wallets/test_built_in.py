@@ -11,7 +11,7 @@ from playwright.sync_api import expect
 from outcry.devnet import creation, wiring
 from outcry.devnet.cluster import Cluster
 from outcry.testing import local_node
-from tests.page.browser import PHONE
+from tests.page.browser import PHONE, serious_faults
 from tests.page.test_money import open_account
 from tests.page.trading import Form, press, program
 from tests.page.wallet import MAINNET, funded
@@ -59,6 +59,19 @@ def test_a_newcomer_trades_in_firefox(address_of):
     assert FIREFOX, NO_FIREFOX
     install_packages()
     subprocess.run([NODE, FOLDER / "firefox.mjs", FIREFOX, address_of(0)], check=True)
+
+
+@pytest.mark.long
+@pytest.mark.usefixtures("_offer")
+def test_the_wallet_goes_on_after_its_faucet_has_failed(visit):
+    page = visit()
+    page.route("**/faucet", lambda route: route.abort(), times=1)
+    choose_built_in(page)
+    dialog = page.get_by_role("dialog")
+    expect(dialog.get_by_role("alert")).to_contain_text("The faucet has not answered")
+    assert serious_faults(page) == []
+    press(dialog, "Try again")
+    expect(Form(page).send).to_have_text(FIRST_ORDER)
 
 
 def test_no_directory_brings_the_wallet_to_another_chain(cluster, visit, tmp_path, monkeypatch):
