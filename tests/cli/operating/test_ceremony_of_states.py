@@ -9,11 +9,13 @@ from msgspec.structs import replace
 from outcry.client import Wallet
 from outcry.features.states.holder.faults import CeremonyUnverified
 from outcry.features.states.lib import ceremony as states
-from outcry.features.states.lib.keys import load_key, statement_of
+from outcry.features.states.lib.keys import keep_key, load_key, statement_of
+from outcry.features.states.lib.statements import ExitClaim
 from outcry.features.states.lib.verified_keys import is_verified
 from outcry.features.states.settlement.connection import EvmConnection, StateCall
 from outcry.features.states.settlement.deployment import creation_code
 from outcry.features.states.types.keys import StateKeys
+from outcry.features.states.types.slots import Target
 from outcry.primitives import codec, groth16
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.privacy.ceremony import Ceremony, files
@@ -171,3 +173,18 @@ def test_deployed_keys_that_only_name_the_ceremony_are_refused(ceremony, monkeyp
     monkeypatch.setattr("outcry.features.states.cli.ceremony._deployed_keys", lambda *_: forged)
     assert "E822" in ceremony("verify", "--contract", "0x" + "11" * 20, code=1).err
     assert not is_verified(forged)
+
+
+@pytest.mark.long
+def test_a_ceremony_for_the_real_statements_ends_in_proofs(ceremony, tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    keys = finished(ceremony, "1")
+    keep_key(keys.small, FOLDER / "piece-1.key")
+    with local_chain(tmp_path / "chain") as url, deployed_world(url, tmp_path, keys) as world:
+        account = world.open(world.alice, USD, 1_000)
+        order = world.order(world.alice, USD, USD, 10, 10, target=Target.WALLET)
+        world.prove(world.commit([*world.inbox(), world.alice.fill(order, 10, 10)]), is_real=True)
+        ledger = world.history().ledger
+    claim = ExitClaim.of(ledger, account, USD)
+    assert claim.units == 990
+    assert proves(keys.exit, "exit.key", claim, ledger)
