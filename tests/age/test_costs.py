@@ -15,7 +15,7 @@ from tests.features.proven.nodes import deployed, proven_copy
 from tests.features.proven.rules.world import ALICE, BOB, MARKET
 from tests.waiting import WAIT_S
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.essential]
 
 AGES = 2, 3, 30  # the first is not compared, because imports and caches add to its counts
 USUAL_GROWTH_MAX = 1.25  # numbers get longer, and the days of a fee tier fill up

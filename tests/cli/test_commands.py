@@ -146,6 +146,7 @@ def printed_and_loaded(folder: Path, *words: str) -> tuple[str, set[str]]:
 
 
 @pytest.mark.long
+@pytest.mark.essential
 def test_help_imports_nothing_heavy(tmp_path: Path) -> None:
     printed, loaded = printed_and_loaded(tmp_path, "help", "all")
     assert "Usage" in printed
@@ -298,6 +299,7 @@ def test_a_passphrase_that_cannot_be_asked_for_is_wrong_use(
 
 
 @pytest.mark.long
+@pytest.mark.essential
 def test_a_reader_that_goes_away_is_no_error(outcry: Outcry, tmp_path: Path) -> None:
     outcry("wallet", "new", "--light")
     read, write = os.pipe()
@@ -317,6 +319,7 @@ def test_a_reader_that_goes_away_is_no_error(outcry: Outcry, tmp_path: Path) -> 
 
 
 @pytest.mark.long
+@pytest.mark.essential
 def test_an_interruption_ends_a_command_quietly(tmp_path: Path) -> None:
     """Ctrl-C while a command waits for a node that accepts connections and says nothing."""
     with socket.create_server(("127.0.0.1", 0)) as silent:

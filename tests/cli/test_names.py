@@ -20,6 +20,7 @@ def test_a_name_is_taken_or_given_up(outcry: Outcry) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.essential
 def test_people_are_called_by_their_names(trade: Outcry, make_wallet: Callable[[str], str]) -> None:
     alice, bob = (("--wallet", make_wallet(name)) for name in ("named", "unnamed"))
     for who in (alice, bob):

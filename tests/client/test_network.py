@@ -240,6 +240,7 @@ async def test_in_an_auction_both_trade_at_one_price(network: SingleNode) -> Non
 
 
 @pytest.mark.long
+@pytest.mark.essential
 async def test_two_programs_with_one_wallet_are_in_nobodys_way(
     network: SingleNode, wallet: Wallet
 ) -> None:
@@ -279,6 +280,7 @@ async def test_the_book_stream_follows_the_real_book(network: SingleNode, wallet
 
 
 @pytest.mark.long
+@pytest.mark.essential
 async def test_the_account_and_trades_streams_tell_what_happened(
     network: SingleNode, wallet: Wallet
 ) -> None:
@@ -299,6 +301,7 @@ async def test_the_account_and_trades_streams_tell_what_happened(
 
 
 @pytest.mark.long
+@pytest.mark.essential
 async def test_what_is_said_is_heard_once_and_signed(network: SingleNode, wallet: Wallet) -> None:
     heard: list[ChatView] = []
     with trio.fail_after(DEADLINE_S):

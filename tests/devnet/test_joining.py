@@ -31,6 +31,7 @@ def get(cluster, name, path):
     return httpx.get(f"{cluster.node(name).api}/v1/{path}", trust_env=False, timeout=20).json()
 
 
+@pytest.mark.essential
 async def test_a_running_gateway_takes_a_snapshot_if_its_peer_has_pruned(outcry_clusters):
     def oldest_snapshot():
         return min((one.manifest.height for one in SnapshotFolder(data / "snapshots")), default=0)

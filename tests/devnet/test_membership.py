@@ -67,6 +67,7 @@ async def test_a_registration_is_recognised_without_asking_the_validators_own_no
     assert steps == []
 
 
+@pytest.mark.essential
 async def test_no_order_is_lost_and_money_comes_out_while_the_set_changes(outcry_clusters):
     cluster = outcry_clusters(validators=len(FOUNDERS), traders=1, epoch_ms=EPOCH_S * 1_000)
     genesis = load_genesis(cluster.layout.genesis)

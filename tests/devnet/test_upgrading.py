@@ -146,6 +146,7 @@ async def funded(cluster, genesis, count):
 
 
 @pytest.mark.long
+@pytest.mark.essential
 async def test_a_network_goes_over_to_a_newer_release(cluster, newer, tmp_path):
     command, genesis = newer_release(tmp_path), load_genesis(cluster.layout.genesis)
     [greeter] = await funded(cluster, genesis, 1)

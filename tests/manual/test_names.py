@@ -20,6 +20,7 @@ VARIABLES = {
     for path in (*SHIPPED_PYTHON, "scripts/page")
     for name in re.findall(r"OUTCRY_[A-Z_]+", (ROOT / path).read_text())
 } | {
+    "OUTCRY_CI_MINUTES",
     "OUTCRY_LONG_MINUTES",
     "OUTCRY_LONG_FIRST_SEED",
     "OUTCRY_PAGE_SCREENSHOTS",

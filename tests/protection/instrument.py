@@ -18,6 +18,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 PACKAGES = ("chat", "consensus", "devnet", "node", "outcry", "p2p", "storage")
+PICKLED = "devnet/lab/simulation/dask_cluster.py"  # Dask would copy its flags to other machines
 # The code that moves money, signs, or agrees.
 CRITICAL = re.compile(
     r"consensus/|node/(accounting|agreement|execution|orders|settlement|signing)/"
@@ -141,7 +142,8 @@ def _either(number, mistake, original):
 
 
 def sources():
-    return sorted(path for package in PACKAGES for path in (ROOT / package).rglob("*.py"))
+    paths = {path for package in PACKAGES for path in (ROOT / package).rglob("*.py")}
+    return sorted(paths - {ROOT / PICKLED})
 
 
 def instrument(mutants, seed):

@@ -31,7 +31,7 @@ from tests.rehearsal.test_seccomp import python_under
 from tests.released.stored_network import RELEASES
 from tests.sizes import sized
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.essential]
 
 EPOCH_S = 20
 ORDERS_PER_SECOND = sized(10, 100)

@@ -16,7 +16,7 @@ from tests.released.stored_network import FIRST_RELEASE, unpack
 from tests.released.upgrading import upgrade
 from tests.waiting import recorded_block, wait_until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.essential]
 
 
 def predecessor_starts(cluster, name):

@@ -15,7 +15,7 @@ from tests.released.stored_network import unpack
 from tests.released.upgrading import upgrade
 from tests.waiting import wait_until
 
-pytestmark = pytest.mark.cluster
+pytestmark = [pytest.mark.cluster, pytest.mark.essential]
 
 FUNDS_UNITS = 10**12  # for the fee, the bond of a market, and the pool
 

@@ -248,6 +248,7 @@ async def test_a_signature_is_looked_at_before_anything_is_sent(chain, shared):
 
 
 @pytest.mark.long
+@pytest.mark.essential
 async def test_after_the_end_everybody_is_paid(evm, make_bench, open_chain):
     bench = make_bench(silence_s=60)
     bench.fund()

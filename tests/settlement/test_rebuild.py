@@ -44,6 +44,7 @@ def test_balances_follow_from_the_chain_alone(books):
 
 
 @pytest.mark.long
+@pytest.mark.essential
 def test_what_was_published_in_parts_is_put_together(books):
     books.commit({0: (ALICE, (5, 0)), 1: (BOB, (0, 7)), 2: (CAROL, (1, 0))}, part_bytes=20)
     with read(books) as exits:
@@ -51,6 +52,7 @@ def test_what_was_published_in_parts_is_put_together(books):
 
 
 @pytest.mark.long
+@pytest.mark.essential
 def test_reading_goes_on_where_it_stopped(books):
     books.commit({0: (ALICE, (5, 0))})
     with read(books) as exits:

@@ -77,6 +77,7 @@ def test_a_block_can_be_had_without_any_time(outcry_node):
 
 @pytest.mark.long
 @pytest.mark.outcry(markets=["CALL-USD:auction=60000"])
+@pytest.mark.essential
 def test_an_auction_waits_for_the_clock(outcry_node, trader):
     with synchronous.Trader.connect(outcry_node.url, outcry_node.wallet(USD=20)) as buyer:
         buyer.confirm(buyer.authorize())
@@ -115,6 +116,7 @@ def test_days_pass_in_large_steps_and_the_network_goes_on(outcry_node, trader):
 
 @pytest.mark.long
 @pytest.mark.outcry(vault=True, realtime=True)
+@pytest.mark.essential
 def test_with_a_vault_money_comes_from_the_chain_and_returns(outcry_node, trader):
     outcry_node.mint(trader.address, USD=70)
     trader.wait_credited(trader.deposit("USD", "70"))
@@ -124,6 +126,7 @@ def test_with_a_vault_money_comes_from_the_chain_and_returns(outcry_node, trader
 
 
 @pytest.mark.long
+@pytest.mark.essential
 def test_no_connection_to_its_chain_outlives_it():
     with local_node(vault=True) as node:
         port = httpx.URL(node.evm).port

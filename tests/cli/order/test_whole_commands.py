@@ -75,6 +75,7 @@ def test_an_isolated_order_gets_its_exits(run, trader):
 
 
 @pytest.mark.long
+@pytest.mark.essential
 def test_cancelling_names_the_orders_of_other_accounts_or_cancels_them(run, trader):
     placed = run(f"order place {PERP} buy 0.01 59000 --isolated 50 --stop-loss 58000 --json")
     entry, stop = (order["order"] for order in placed["orders"])

@@ -77,6 +77,7 @@ async def test_a_file_comes_from_a_node_that_does_not_have_it(
 
 
 @pytest.mark.long
+@pytest.mark.essential
 async def test_a_large_file_that_is_refused_says_why(network: SingleNode, tmp_path: Path) -> None:
     """The node answers while most of the file is still to be sent."""
     with (tmp_path / "large").open("wb") as file:

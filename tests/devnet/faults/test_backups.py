@@ -21,6 +21,7 @@ EPOCH_MS = 10_000
 BYSTANDER = "v0"
 
 
+@pytest.mark.essential
 async def test_backups_restored_at_random_moments_contradict_nothing(outcry_clusters):
     cluster = await trio.to_thread.run_sync(
         lambda: outcry_clusters(validators=4, epoch_ms=EPOCH_MS, traders=0)

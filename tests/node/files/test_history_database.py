@@ -92,6 +92,7 @@ def network(tmp_path, postgresql):
 
 
 @needs_server
+@pytest.mark.essential
 def test_a_node_trades_while_postgresql_is_away(network, postgresql):
     seller, buyer = Wallet.create(), Wallet.create()
 

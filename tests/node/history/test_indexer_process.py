@@ -18,6 +18,7 @@ def workers():
 
 @pytest.mark.process
 @pytest.mark.parametrize("fate", [signal.SIGKILL, signal.SIGSTOP])
+@pytest.mark.essential
 async def test_every_fill_is_found_while_the_process_fails_and_is_replaced(
     tmp_path, monkeypatch, fate
 ):

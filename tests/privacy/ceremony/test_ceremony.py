@@ -51,6 +51,7 @@ def with_key(**changed):
 
 
 @pytest.mark.long
+@pytest.mark.essential
 def test_the_keys_prove_each_statement_and_bear_the_hash_of_the_ceremony():
     keys = second_round().result(CIRCUITS)
     assert keys.verifying.ceremony == second_round().standing().second.running
@@ -220,6 +221,7 @@ def test_two_wrong_powers_do_not_cancel():
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["a", "b", "private", "quotient"])
+@pytest.mark.essential
 def test_each_series_of_a_key_is_checked_from_end_to_end(name):
     points, group = getattr(second_round().keys[-1], name), G2 if name == "b" else G1
     wrong = [with_point(points, group, place, group.generator) for place in (0, -1)]

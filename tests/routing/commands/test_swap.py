@@ -26,6 +26,7 @@ def units(world, money):
 
 
 @pytest.mark.long
+@pytest.mark.essential
 def test_a_swap_without_a_network_reports_how_balances_have_changed(commands_in, embedded_world):
     world, swap = embedded_world, commands_in(embedded_world)("swap 100 USD ETH --yes --json")
     assert (swap["state"], swap["give"]) == ("filled", {"amount": "100", "token": "USD"})

@@ -122,6 +122,7 @@ async def signed_but_unsent(start):
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("is_exact_output", [False, True])
+@pytest.mark.essential
 async def test_a_fill_is_its_quote_and_the_change_of_balances(start, is_exact_output):
     async with start() as program:
         for symbols in ("XOM", "USD"), ("USD", "ETH"), ("ETH", "XOM"):

@@ -21,6 +21,7 @@ HUGE = hex(10**30)
 
 
 @pytest.mark.long
+@pytest.mark.essential
 async def test_a_token_is_paid_once_and_swept_with_its_stipend(scene):
     async with scene.open() as chain:
         cost = await chain.transfer_cost(scene.token)

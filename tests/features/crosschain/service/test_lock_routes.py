@@ -32,6 +32,7 @@ async def test_only_signed_and_unexpired_quotes_are_shown_largest_bond_first(nod
 
 
 @pytest.mark.long
+@pytest.mark.essential
 async def test_each_change_of_a_lock_is_proven_without_a_further_block(node, solver, swaps):
     swap = await ManualSwap(solver).open()
     opened = await swaps.proven_lock(swap.id)

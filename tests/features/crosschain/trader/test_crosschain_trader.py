@@ -18,6 +18,7 @@ long = pytest.mark.long
 
 
 @pytest.mark.long
+@pytest.mark.essential
 async def test_a_wallet_without_an_account_deposits_what_was_quoted(side_of, maker):
     user, heard = await side_of(Wallet.create()), []
     async with maker.answering():
