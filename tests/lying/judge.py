@@ -138,10 +138,14 @@ class Judge:
         self.truth.follow(owner)
         return Case(owner, intent, self.truth.standing(owner))
 
+    def is_done(self, case: Case) -> bool:
+        """Whether the main action of an open case has been executed by now."""
+        case.executed = self.truth.executed(case.owner)
+        return case.is_done
+
     def close(self, case: Case, told: Told = Told.UNKNOWN) -> list[Finding]:
         """Have all captured envelopes delivered, and return what is wrong then."""
-        case.executed = self.truth.executed(case.owner)
-        was_done = case.is_done
+        was_done = self.is_done(case)
         case.signed = self._liar.deliver_all()
         case.after = after = self.truth.standing(case.owner)
         case.executed = self.truth.executed(case.owner)

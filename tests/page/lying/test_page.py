@@ -120,11 +120,14 @@ class Crash:
     def __init__(self, step, *, is_passed_on):
         self._left, self._is_passed_on = step, is_passed_on
         self.has_come = False
+        self.delivered = set()  # the envelopes that have reached the node
 
     def __call__(self, request):
         if not request.path.startswith("/v1/envelopes"):
             return None
         self._left -= 1
+        if self._left > 0 or (self._left == 0 and self._is_passed_on):
+            self.delivered.update(request.envelopes)
         if self._left == 0 and self._is_passed_on:
             request.forward()
         self.has_come = self._left <= 0
@@ -133,6 +136,7 @@ class Crash:
 
 def test_a_payment_is_made_once_at_whichever_step_the_page_is_reloaded(page, liar, judge, bob):
     # The key's authorization and the payment are each sent, and then asked for; then it is shown.
+    # A stream may answer before the page asks, so the step does not say how far the page has come.
     for step, is_passed_on in (1, False), (3, False), *((step, True) for step in range(1, 6)):
         case = judge.open(account(page), payment(bob))
         liar.script = crash = Crash(step, is_passed_on=is_passed_on)
@@ -141,11 +145,14 @@ def test_a_payment_is_made_once_at_whichever_step_the_page_is_reloaded(page, lia
         page.reload()
         liar.script = honest
         dialog = open_send(page)
-        if step < 3:
-            review(dialog, "bob", "10")
-            press(dialog, "Confirm and send")
-        elif not is_passed_on:
-            press(dialog, "Try again")
+        if len(crash.delivered) < 2:
+            form, retry = field(dialog, "To"), dialog.get_by_role("button", name="Try again")
+            expect(form.or_(retry)).to_be_visible()
+            if form.is_visible():
+                review(dialog, "bob", "10")
+                press(dialog, "Confirm and send")
+            else:
+                retry.click()
         expect(dialog).to_contain_text(PAID)
         press(dialog, "Done")
         assert judge.close(case, Told.DONE) == [], (step, is_passed_on)
@@ -275,7 +282,7 @@ def test_no_call_is_signed_again_after_a_node_calls_its_nonce_used(page, liar, j
         press(open_account(page), "Withdraw")
         dialog.get_by_label("Amount").fill("10")
         press(dialog, "Withdraw USD")
-        until(page, lambda: len(liar.captured) == 2)  # the first draws on the margin
+        until(page, lambda: judge.is_done(case))
         expect(dialog).to_contain_text("Withdrawal of 10 USD")
 
     calls = {
@@ -319,7 +326,7 @@ def test_a_market_order_is_signed_with_the_worst_price_that_was_shown(page, liar
     expect(fact(page, "Worst price")).to_have_text("1.0100")
     case = judge.open(account(page), Intent({Place: 1}, {"USD": 61}, 1))
     form.send.click()
-    until(page, lambda: liar.captured)
+    until(page, lambda: judge.is_done(case))
     assert judge.close(case, Told.DONE) == []
     assert [order.price for order in case.executed] == [10_100]
 
