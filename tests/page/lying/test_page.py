@@ -320,7 +320,7 @@ def test_a_scale_is_not_signed_again_after_a_false_refusal(page, liar, judge):
 # Nothing is signed that only a node said
 
 
-def test_a_market_order_is_signed_with_the_worst_price_that_was_shown(page, liar, judge):
+def test_a_market_order_is_signed_with_the_worst_price_that_was_shown(page, judge):
     (form := Form(page)).choose("Market")
     form.fill(size="60")
     expect(fact(page, "Worst price")).to_have_text("1.0100")
