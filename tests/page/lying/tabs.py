@@ -42,7 +42,7 @@ class Tabs:
             "owner": "0x" + wallet.evm.secret.hex(),
             "call": words,
             "timeMs": node.time_ms,
-            "waitMs": WAIT_MS[has_stream],
+            "waitMs": WAIT_MS[has_stream or script is honest],
             "pace": pace,
         }
         liar.script = script
