@@ -70,6 +70,7 @@ EXTRAS = {
 }
 
 CLUSTERS = ("clusters 1", "clusters 2")
+NODE_READY_MS = 300_000
 MEMORY = Path("/dev/shm")  # files there are written without waiting for a disk
 MEMORY_BYTES_MIN = 4 << 30  # with less, the tests' files go where they usually go
 
@@ -294,6 +295,14 @@ def _authorities_are_read_once() -> Iterator[None]:
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(_default, "create_ssl_context", once)
+        yield
+
+
+@pytest.fixture(autouse=True, scope="session")
+def _nodes_may_start_slowly() -> Iterator[None]:
+    """A node that catches up beside other clusters can need minutes before it is ready."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("outcry.devnet.cluster.NODE_READY_MS", NODE_READY_MS)
         yield
 
 

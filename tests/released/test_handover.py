@@ -25,7 +25,6 @@ from outcry.node.genesis.document import load_genesis
 from outcry.node.upgrade.predecessor import install_predecessor
 from outcry.primitives.faults import Fault
 from outcry.primitives.protocol_versions import PROTOCOL_VERSION
-from tests.devnet.patience import PATIENCE_S
 from tests.devnet.scenarios import until
 from tests.devnet.test_upgrading import assert_one_history, replace, status, wait_for
 from tests.rehearsal.test_seccomp import python_under
@@ -66,8 +65,6 @@ def cluster(tmp_path, release, monkeypatch):
     Only the one that is killed has two processes, as an operator's does.
     """
     monkeypatch.setenv(PROCESSES_VARIABLE, "1")
-    # The late validator catches up and hands over before it is ready.
-    monkeypatch.setattr("outcry.devnet.cluster.NODE_READY_MS", round(1_000 * PATIENCE_S))
     folder = tmp_path / "network"
     subprocess.run([*release.prefix, sys.executable, "-c", CREATE, folder], check=True)
     with Cluster(folder) as made:
