@@ -58,8 +58,8 @@ test-essential: page-testing predecessor ## the slow tests that CI always runs: 
 test-others: page-testing predecessor ## all other slow tests, shuffled by the commit (--until UNIX_TIME)
 	@$(PYTEST) -m "$(SLOW_TESTS) and not essential" --shuffle=$(COMMIT) $(ARGS)
 
-fuzz: page-testing predecessor ## searches and properties with many more seeds, steps and examples; takes hours
-	@OUTCRY_TEST_FULL=1 $(PYTEST) -m "long or hypothesis" $(ARGS)
+fuzz: page-testing predecessor ## all tests with many more seeds, steps and examples; takes hours
+	@OUTCRY_TEST_FULL=1 $(PYTEST) -m "not lint" $(ARGS)
 
 protection: page-testing predecessor ## what the tests protect: branches and seeded mutants, and each test's time (FOLDER, --against FOLDER)
 	@.venv/bin/python -m tests.protection $(ARGS)
