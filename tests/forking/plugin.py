@@ -1,6 +1,6 @@
 """Starts Outcry's programs from a fork server, in tests with the mark `process` or `cluster`.
 
-Most of a node's start is the import of libraries, and the tests start hundreds of nodes, chains and
+Most of a node's start is the import of modules, and the tests start hundreds of nodes, chains and
 commands. A forked program is a child of the test like any other, with its own streams, environment,
 signals and exit status. Whatever the server cannot reproduce gets a new interpreter, as does all
 that these programs start themselves, and everything if OUTCRY_TEST_FULL=1.
@@ -13,7 +13,7 @@ import socket
 import subprocess
 import sys
 import threading
-from collections import deque
+from collections import defaultdict, deque
 from contextlib import contextmanager
 from pathlib import Path
 from typing import NamedTuple
@@ -23,20 +23,21 @@ import pytest
 from tests.sizes import sized
 
 SERVER = Path(__file__).with_name("server.py")
-EXAMPLES = SERVER.parents[2] / "docs" / "examples"
-SERVERS = 2  # they take turns, so the validators of a network do not all hash strings alike
+ROOT = SERVER.parents[2]
+EXAMPLES = ROOT / "docs" / "examples"
+SERVERS = 2  # of each kind; they take turns, so a network's validators do not all hash alike
 COMMAND_BYTES_MAX = 2_048  # a longer command gets a new interpreter
 ANSWER_S_MAX = 120
 PR_SET_CHILD_SUBREAPER = 36
 # Beginnings of the variables that the interpreter reads, or a library when it is imported.
 READ_AT_START = (
     *("PYTHON", "LANG", "LC_", "LD_", "TZ"),
-    *("COVERAGE_", "ETH_", "FORCE_COLOR", "LIBP2P_", "NO_COLOR", "WEBSOCKETS_"),
+    *("COVERAGE_", "ETH_", "FORCE_COLOR", "LIBP2P_", "NO_COLOR", "OUTCRY_PURE", "WEBSOCKETS_"),
 )
 READ_BY_SERVER = ("PYTHONPATH", "PYTHONSAFEPATH")
 
 _fork_exec = subprocess._fork_exec
-_channels = deque()  # to the servers that owe no answer
+_channels = defaultdict(deque)  # to the servers that owe no answer, by their modules of Outcry
 _lock = threading.Lock()
 _environment = {}  # of the session, before any test has changed it
 
@@ -127,12 +128,19 @@ def can_fork(program):
     )
 
 
-def start_server():
+def first_imports(program):
+    """The modules of this checkout with which the program would begin anyway."""
+    is_this_checkout = Path(program.folder) == ROOT and not program.environment.get("PYTHONPATH")
+    is_node = program.command[1:3] == ["-m", "outcry.node"]
+    return ("outcry.node.process",) if is_node and is_this_checkout else ()
+
+
+def start_server(modules):
     """Start a fork server, which ends with this process; the socket that leads to it."""
     ours, its = socket.socketpair(type=socket.SOCK_SEQPACKET)
     with its:
         subprocess.Popen(
-            [sys.executable, "-P", SERVER, str(its.fileno()), " " * COMMAND_BYTES_MAX],
+            [sys.executable, "-P", SERVER, str(its.fileno()), " " * COMMAND_BYTES_MAX, *modules],
             stdin=subprocess.PIPE,  # so that `sys.stdin` and `sys.stdout` never seek
             stdout=subprocess.PIPE,
             pass_fds=[its.fileno()],
@@ -159,13 +167,14 @@ def fork_or_exec(*arguments):
     program = start.program()
     if not (start.is_plain() and can_fork(program)):
         return _fork_exec(*arguments)
-    request = json.dumps(program._asdict()).encode()
+    request, modules = json.dumps(program._asdict()).encode(), first_imports(program)
     with _lock:
-        channel = _channels.popleft() if len(_channels) == SERVERS else start_server()
+        channels = _channels[modules]
+        channel = channels.popleft() if len(channels) == SERVERS else start_server(modules)
         with adopting_orphans():
             socket.send_fds(channel, [request], start.streams())
             pid = int(channel.recv(16) or 0)
-        _channels.append(channel)
+        channels.append(channel)
     assert pid, f"the fork server could not start {program.command}"
     return pid
 

@@ -1,10 +1,10 @@
 """A fork server: imports the libraries once, then forks a Python program for each request.
 
-    python -P tests/forking/server.py SOCKET_DESCRIPTOR PADDING
+    python -P tests/forking/server.py SOCKET_DESCRIPTOR PADDING [MODULE...]
 
 A request is a `Program` as a JSON object, with the descriptors of its three standard streams. The
-answer is its pid. The server imports nothing of Outcry, so each program imports that in its own
-order, from its own PYTHONPATH. PADDING makes room for the programs' command lines.
+answer is its pid. Of Outcry the server imports only the given modules, so each program imports the
+rest in its own order, from its own PYTHONPATH. PADDING makes room for the programs' command lines.
 """
 
 import ctypes
@@ -38,10 +38,10 @@ LIBRARIES = (
 )
 
 
-def import_libraries():
+def import_ahead(modules):
     limit = sys.getrecursionlimit()
     gc.disable()
-    for name in LIBRARIES:
+    for name in modules:
         importlib.import_module(name)
     gc.freeze()
     gc.enable()
@@ -107,7 +107,7 @@ def run(command):
 
 
 def main():
-    import_libraries()
+    import_ahead([*LIBRARIES, *sys.argv[3:]])
     with socket.socket(fileno=int(sys.argv[1])) as channel:
         channel.send(b"ready")
         program = serve(channel)

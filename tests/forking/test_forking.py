@@ -123,6 +123,16 @@ def test_the_answer_to_an_abandoned_request_is_not_taken_for_the_next(probe):
             assert int(process.stdout.read()) == process.pid
 
 
+def test_a_node_of_another_tree_gets_no_module_of_this_one(probe, monkeypatch):
+    probe.with_name("node.py").write_text("print('another')")
+    node = [sys.executable, "-m", "outcry.node"]
+    assert subprocess.check_output(node) == b"another\n"
+    monkeypatch.chdir(plugin.ROOT)
+    prefix = ["env", "PYTHONSAFEPATH=1", f"PYTHONPATH={probe.parents[1]}"]
+    assert subprocess.check_output([*prefix, *node]) == b"another\n"
+    assert subprocess.run(node, capture_output=True, check=False).stderr.startswith(b"usage")
+
+
 def test_a_missing_folder_raises_as_usual(probe):
     with pytest.raises(FileNotFoundError):
         subprocess.check_call(PROBE, cwd=probe.with_name("missing"))
