@@ -4,6 +4,9 @@
 | `world`          | `extras("anvil")`    | the quickest; has a mempool              |
 | `embedded_world` |                      | for the main tests                       |
 | `node_world`     | `outcry(vault=True)` | the chain of `outcry_node`, its `.node`  |
+
+The embedded chain has a provider's limits on states and logs. For anvil they take a proxy, which
+costs more than most tests. So `world` has them with the fixture `_limited`, and at full size.
 """
 
 import shutil
@@ -21,6 +24,7 @@ from outcry.settlement.anvil import anvil_command
 from tests.providers import provider
 from tests.routing.world import SwapWorld, build
 from tests.settlement.manners import Ordinary
+from tests.sizes import sized
 
 
 @pytest.fixture(scope="session")
@@ -38,9 +42,15 @@ def built_anvil(anvil_binary, tmp_path_factory):
 
 
 @pytest.fixture
-def world(built_anvil, tmp_path):
+def _limited():
+    """For a test that reads logs or old states: its `world` has a provider's limits."""
+
+
+@pytest.fixture
+def world(request, built_anvil, tmp_path):
     limited, origin, folder = built_anvil
-    with SwapWorld(limited, shutil.copytree(folder, tmp_path / "world"), origin=origin) as world:
+    url = limited if "_limited" in request.fixturenames else sized(origin, limited)
+    with SwapWorld(url, shutil.copytree(folder, tmp_path / "world"), origin=origin) as world:
         snapshot = world.rpc("evm_snapshot")
         world.rpc("evm_setTime", int(time.time()))  # a revert has turned the clock back
         world.rpc("anvil_setNextBlockBaseFeePerGas", hex(10**8))

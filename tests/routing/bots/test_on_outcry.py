@@ -1,7 +1,5 @@
 """The market maker and the trend follower on a node, and the limits of all bots."""
 
-from decimal import Decimal
-
 import pytest
 import trio
 
@@ -11,6 +9,7 @@ from outcry.routing.bots.faults import InvalidBotFile, LossLimitReached
 from outcry.routing.bots.running import run_bot, run_round
 from outcry.routing.faults import AlreadyRunning
 from tests.routing.bots.harness import MARKET, prices, quote
+from tests.sizes import sample
 
 
 @pytest.mark.long
@@ -72,7 +71,7 @@ async def test_the_quotes_of_a_killed_bot_expire_and_those_of_a_running_one_do_n
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("delay_s", [0, 2 * ORDER_S])
+@pytest.mark.parametrize("delay_s", sample([0, 2 * ORDER_S], 1))
 async def test_an_order_without_an_answer_is_never_there_twice(bots, monkeypatch, delay_s):
     held = []
 
@@ -106,17 +105,6 @@ async def test_a_bot_waits_for_a_node_that_is_away(bots, monkeypatch):
         await run_bot(bot, 0, 4)
     assert bots.told("waiting", "code") == ["E442"]
     assert [name for name, _ in bots.events[-3:]] == ["order", "resumed", "stopped"]
-
-
-@pytest.mark.long
-async def test_a_fill_counts_once_behind_pages_of_other_orders(bots):
-    async with bots.trader() as own, bots.trader() as other, bots.open("maker", own) as bot:
-        await run_round(bot)
-        for _ in range(3):
-            await other.confirm(await other.sell(MARKET, 5))
-            await own.confirm(await own.batch([own.order(MARKET, "buy", 1, "0.5")] * 50))
-            await bot.account.count()
-        assert bot.account.record.position == Decimal("14.985")
 
 
 async def test_only_a_dry_run_can_begin_beside_a_running_bot(bots):

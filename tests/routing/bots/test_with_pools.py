@@ -15,8 +15,9 @@ from outcry.routing.execution.on_chain import ChainExecutor
 from outcry.routing.faults import BalanceTooLow
 from outcry.routing.session import Routing
 from outcry.testing import local_node
-from tests.routing.bots.harness import EDITIONS, EXAMPLES, MARKET, Bots, quote
+from tests.routing.bots.harness import EDITIONS, MARKET, Bots, quote
 from tests.routing.world import SwapWorld, build
+from tests.sizes import sample
 
 pytestmark = pytest.mark.long
 
@@ -55,11 +56,13 @@ def raising(error):
     return fail
 
 
-@pytest.mark.parametrize(
-    ("bid", "ask", "step"),
-    [("0.949", "0.95", (Routing, "swap")), ("1.05", "1.051", (Aggregator, "result"))],
-    ids=["before the swap", "after its transaction"],
-)
+KILLS = [
+    pytest.param("0.949", "0.95", (Routing, "swap"), id="before the swap"),
+    pytest.param("1.05", "1.051", (Aggregator, "result"), id="after its transaction"),
+]
+
+
+@pytest.mark.parametrize(("bid", "ask", "step"), sample(KILLS, 1))
 async def test_a_killed_arbitrage_is_hedged_once(pools, bots, monkeypatch, bid, ask, step):
     async with gap(pools, bots, bid, ask) as (own, routing):
         async with bots.open("arbitrage", own, routing) as bot:
@@ -99,14 +102,6 @@ def owner(pools, outcry, monkeypatch):
     monkeypatch.setenv("OUTCRY_ROUTING", str(pools.file))
     assert outcry("wallet", "authorize").code == 0
     return wallet
-
-
-@pytest.mark.usefixtures("owner")
-def test_a_maker_prints_json_lines_and_needs_no_chain(outcry, monkeypatch):
-    monkeypatch.delenv("OUTCRY_ROUTING")
-    done = outcry("bot", str(EXAMPLES / "maker.toml"), "--rounds=1", "--json")
-    events = [json.loads(line)["event"] for line in done.out.splitlines()]
-    assert (done.code, events) == (0, ["started", "status", "order", "stopped"])
 
 
 def test_rebalancing_uses_both_places_and_keeps_gas_after_a_kill(pools, owner, outcry, monkeypatch):

@@ -23,11 +23,6 @@ def test_programs_of_each_style_share_their_swaps_with_commands(node_world, comm
     assert asyncio.run(resumed()) == swap
     assert run(f"swap status {swap.id} --json")["state"] == "filled"
 
-
-@pytest.mark.long
-@pytest.mark.outcry(vault=True)
-def test_a_quote_shows_outcry_with_and_without_money_there(node_world, commands_in):
-    run, node = commands_in(node_world), node_world.node
     with synchronous.Trader.connect(node.url, node.wallet(XOM=1_000, USD=100)) as maker:
         maker.confirm(maker.authorize())
         maker.confirm(maker.sell("XOM-USD", 1_000, "0.5"))

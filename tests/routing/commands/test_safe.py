@@ -161,6 +161,7 @@ async def test_only_signatures_of_owners_are_taken_from_the_file_and_its_copies(
     treasury.check_traded_once(await treasury.run())
 
 
+@pytest.mark.usefixtures("_limited")
 async def test_an_execution_by_others_counts_even_if_events_lag(treasury, monkeypatch):
     async def no_logs(*_):
         return []

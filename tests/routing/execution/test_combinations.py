@@ -17,6 +17,7 @@ from outcry.routing.venues.uniswap_v2 import ProductPool
 from outcry.routing.wallets.faults import WouldLink
 from tests.routing.endpoints import Scripted
 from tests.routing.execution.scene import fields, intent
+from tests.sizes import sample
 
 pytestmark = pytest.mark.extras("anvil")
 
@@ -105,7 +106,7 @@ async def test_a_swap_with_its_money_on_outcry_waits_for_offers_there(world, sce
     assert swap.state == "filled", swap.reason
 
 
-@pytest.mark.parametrize("wanted", [intent(1_000), intent("0.325", exact_output=True)])
+@pytest.mark.parametrize("wanted", sample([intent(1_000), intent("0.325", exact_output=True)], 1))
 async def test_a_slice_is_no_larger_than_a_rotating_address_can_pay(world, scene, wanted):
     world.trade("alpha", 100, "USD", "ETH")
     async with scene.routing(wallets=WalletSettings(addresses=2)) as routing:

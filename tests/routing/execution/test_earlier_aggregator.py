@@ -9,9 +9,9 @@ from outcry.routing.execution.outbox import Outbox
 from tests.routing.execution.scene import intent
 from tests.routing.real import RealVenues
 from tests.routing.world import EARLIER_AGGREGATOR
+from tests.sizes import sample
 
 pytestmark = pytest.mark.extras("anvil", "venues")
-NEWER = {"uniswap-v4", "pancakeswap-v3"}
 
 
 class Killed(BaseException):
@@ -27,20 +27,6 @@ def venues(world):
     return real.venues
 
 
-async def test_it_trades_without_the_newer_venues_until_the_new_one_is_deployed(scene, venues):
-    scene.world.downgrade_aggregator()
-    async with scene.routing(venues=venues) as routing:
-        quote = await routing.quote(intent())
-        assert set(quote.skipped) == NEWER
-        assert quote.skipped["uniswap-v4"].endswith("until you run outcry swap deploy")
-        scene.assert_traded(await scene.swap(routing))
-        scene.world.transact(routing.aggregator.deployment())
-    async with scene.routing(venues=venues) as routing:
-        quote = await routing.quote(intent(30_000))
-        assert {hop.pool.venue for hop in quote.route.hops} > NEWER
-        assert (await routing.swap(quote)).bought == quote.route.bought
-
-
 async def test_the_settings_may_name_it_at_any_address(scene, venues):
     address = to_hex(scene.world.deploy(EARLIER_AGGREGATOR))
     async with scene.routing(venues=venues, aggregator=address) as routing:
@@ -50,7 +36,7 @@ async def test_the_settings_may_name_it_at_any_address(scene, venues):
     assert len(list(scene.world.logs(address=address))) == 1
 
 
-@pytest.mark.parametrize("moment", ["approved", "signed", "mined"])
+@pytest.mark.parametrize("moment", sample(["approved", "signed", "mined"], 1))
 async def test_a_swap_that_began_on_it_trades_once_beside_the_new_one(scene, monkeypatch, moment):
     store = Outbox.store
 

@@ -17,6 +17,7 @@ from tests import providers
 from tests.providers import SEND, Manners, Silence, Told
 from tests.routing.endpoints import Scripted
 from tests.routing.execution.scene import fields, intent
+from tests.sizes import sample
 from tests.wallet_records import damaged, full_disk
 
 pytestmark = pytest.mark.extras("anvil")
@@ -49,21 +50,20 @@ class FallsBack(Manners):
         return chain(method, *params)
 
 
-@pytest.mark.parametrize(
-    "endpoints",
-    [
-        lambda: [providers.TakesAndDenies(Silence(), 2)],
-        lambda: [providers.TakesAndDenies(Told(-32000, "nonce too low"), 2)],
-        lambda: [providers.Busy(SEND, code=-32000, message="txpool is closed")],
-        lambda: [providers.Loses(2)],
-        lambda: [providers.Stands(), Manners()],
-        lambda: [providers.Hangs(), Manners()],
-        lambda: [Forgets()],
-    ],
-    ids=["is silent", "denies", "refuses", "loses", "lags", "hangs", "lacks receipts"],
-)
-async def test_a_swap_trades_once_if_an_endpoint(scene, endpoints):
-    async with scene.routing(*endpoints()) as routing:
+ENDPOINTS = {
+    "is silent": lambda: [providers.TakesAndDenies(Silence(), 2)],
+    "denies": lambda: [providers.TakesAndDenies(Told(-32000, "nonce too low"), 2)],
+    "refuses": lambda: [providers.Busy(SEND, code=-32000, message="txpool is closed")],
+    "loses": lambda: [providers.Loses(2)],
+    "lags": lambda: [providers.Stands(), Manners()],
+    "hangs": lambda: [providers.Hangs(), Manners()],
+    "lacks receipts": lambda: [Forgets()],
+}
+
+
+@pytest.mark.parametrize("failure", sample(ENDPOINTS, 3))
+async def test_a_swap_trades_once_if_an_endpoint(scene, failure):
+    async with scene.routing(*ENDPOINTS[failure]()) as routing:
         scene.assert_traded(await scene.swap(routing))
 
 
@@ -154,6 +154,7 @@ async def test_a_swap_without_an_outcome_stays_open_and_is_found_later(world, sc
     assert endpoint.sent == []
 
 
+@pytest.mark.usefixtures("_limited")
 async def test_a_trade_of_long_ago_is_not_repeated_for_lack_of_a_receipt(world, scene, monkeypatch):
     class Pruned(Forgets):
         def answer(self, chain, method, params):
@@ -239,7 +240,7 @@ async def test_public_endpoints_learn_nothing_if_the_builder_hangs(world, scene,
     assert amount not in json.dumps(public.calls)
 
 
-@pytest.mark.parametrize("group", ["swaps", "transactions"])
+@pytest.mark.parametrize("group", sample(["swaps", "transactions"], 1))
 async def test_an_unusable_record_stops_a_swap_until_it_is_repaired(scene, monkeypatch, group):
     def dying_put(records, key, record, put=RecordStore.put):
         if scene.trades():

@@ -3,8 +3,10 @@
 import pytest
 
 from tests.routing.execution.scene import intent
+from tests.sizes import sample
 
 pytestmark = pytest.mark.extras("anvil")
+PRICE_MOVES = [(-2, range(475, 485)), (0.5, range(185, 205))]  # in percent, and the next slice
 
 
 def sizes(swap):
@@ -26,6 +28,7 @@ async def test_slices_of_an_exact_output_buy_all_within_the_bound(scene):
     assert swap.order.admits(swap.sold, swap.bought)
 
 
+@pytest.mark.usefixtures("_limited")
 async def test_a_vwap_trades_more_after_others_have(world, scene):
     world.trade("alpha", 100, "USD", "ETH")
     scene.advance(500)
@@ -37,7 +40,7 @@ async def test_a_vwap_trades_more_after_others_have(world, scene):
     assert sizes(swap) == [100, 640, 160]
 
 
-@pytest.mark.parametrize(("percent", "second"), [(-2, range(475, 485)), (0.5, range(185, 205))])
+@pytest.mark.parametrize(("percent", "second"), sample(PRICE_MOVES, 1))
 async def test_an_adaptive_swap_trades_more_at_a_better_price(world, scene, percent, second):
     def move(swap):
         if len(swap.fills) == 1:

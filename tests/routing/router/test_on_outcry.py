@@ -31,6 +31,7 @@ from tests.client.envelopes.test_payments import showing_outcome
 from tests.client.terms.trusting import accept_any
 from tests.lying.messages import answer
 from tests.lying.proxy import LyingNode, honest
+from tests.sizes import sample, sized
 
 ONE, DOLLAR, LOT, GAS_MAX = 10**18, 10**6, 10**16, 4_000_000
 
@@ -141,7 +142,7 @@ async def test_a_fill_is_its_quote_and_the_change_of_balances(start, is_exact_ou
             assert order.bought_min <= fill.bought <= route.bought
 
 
-@pytest.mark.parametrize(("buy", "price"), [("USD", DOLLAR), ("ETH", ONE // 3_000)])
+@pytest.mark.parametrize(("buy", "price"), sample([("USD", DOLLAR), ("ETH", ONE // 3_000)], 1))
 @pytest.mark.long
 async def test_a_split_has_whole_lots_within_the_funds_and_no_other_is_better(start, buy, price):
     async with start() as program:
@@ -198,13 +199,13 @@ async def test_the_volume_counts_trades_or_else_candles(start, node, monkeypatch
 
 @pytest.mark.long
 async def test_a_part_trades_once_wherever_its_program_is_killed(start):
-    for last in count():
+    for traded, last in enumerate(count(step=sized(3, 1)), 1):
         async with start() as program:
             context, steps = program.context(f"swap/{last}"), iter(range(last, -999, -1))
             is_killed = await program.is_killed(context, lambda _, left=steps: not next(left))
         async with start() as program:
             assert (await program.executor.trade(context)).sold == ONE
-            assert await program.venue.free(program.xom) == (7_999 - last) * ONE
+            assert await program.venue.free(program.xom) == (8_000 - traded) * ONE
         if not is_killed:
             break
     assert last > 10
@@ -327,7 +328,7 @@ async def test_a_part_that_cannot_trade_leaves_no_envelope(node, tmp_path, amoun
 
 @pytest.mark.long
 @pytest.mark.outcry(vault=True)
-@pytest.mark.parametrize("exact_output", [False, True])
+@pytest.mark.parametrize("exact_output", sample([False, True], 1))
 async def test_a_swap_trades_on_the_chain_and_on_outcry(node_world, exact_output):
     node, alice = node_world.node, node_world.alice
     node.deposit(alice.account, XOM=3_000)

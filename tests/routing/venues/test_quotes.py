@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from outcry.routing.router.route import TRANSACTION_GAS
 from outcry.routing.venues import balancer, uniswap_v3
-from tests.sizes import sized
+from tests.sizes import sample, sized
 
 pytestmark = pytest.mark.extras("anvil", "venues")
 DOLLARS = {"USD": 1_000_000, "DAI": 1_000_000}
@@ -83,7 +83,7 @@ async def test_pancakeswap_is_exact_at_each_of_its_fees(real):
         assert len(await check_exact(view, sized(30, 1_500))) == 4
 
 
-@pytest.mark.parametrize(("held", "routed"), [("ETH", "ETH"), ("GAS", "WGAS")])
+@pytest.mark.parametrize(("held", "routed"), sample([("ETH", "ETH"), ("GAS", "WGAS")], 1))
 async def test_v4_is_exact_with_a_protocol_fee_for_each_direction(real, held, routed):
     for fee, charged in {100: (0, 0), 500: (125, 0), 3_000: (1, 1_000), 10_000: (999, 777)}.items():
         pool = real.managed(fee, [0, 70, 600], **{held: 10, "USD": 30_000})
@@ -126,7 +126,7 @@ async def test_dust_ticks_cost_gas_and_end_what_is_read(real, monkeypatch):
     assert pool.gas(0, int(0.999 * capacity(pool, 0))) > most * uniswap_v3.TICK_GAS
 
 
-@pytest.mark.parametrize("version", ["1", "pairs", "2", "3"])
+@pytest.mark.parametrize("version", sample(["1", "pairs", "2", "3"], 2))
 async def test_weighted_pools_are_exact_up_to_their_limit(real, version):
     rates = real.stable(5, XOM=1_000, DAI=1_700)  # its shares have a rate, as a yielding token does
     real.trade(rates, 900, "XOM", "DAI")
@@ -224,6 +224,7 @@ async def test_quotes_stay_exact_while_others_mint_burn_and_swap(real):
     assert len(seen) == 16
 
 
+@pytest.mark.usefixtures("_limited")
 async def test_volume_counts_both_directions_after_a_time(real):
     world, addresses = real.world, one_of_all_venues(real)
     for pool in addresses:

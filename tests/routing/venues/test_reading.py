@@ -87,6 +87,7 @@ async def test_wrong_decimals_in_a_list_are_refused(world):
             await tokens.verify(routing.chain, head, tokens.find("ODD"))
 
 
+@pytest.mark.usefixtures("_limited")
 @pytest.mark.parametrize("by", ["nonces", "events"])
 async def test_discovery_is_bounded_and_goes_on_after_a_restart(real, monkeypatch, by):
     real.factory(name := "balancer-stable")
@@ -104,6 +105,7 @@ async def test_discovery_is_bounded_and_goes_on_after_a_restart(real, monkeypatc
         assert {pool.address for pool in await seen.pools()} == made
 
 
+@pytest.mark.usefixtures("_limited")
 async def test_discovery_follows_new_pools_and_reorganisations(real):
     real.stable(200, **DOLLARS)
     async with real.opened(*DOLLARS, "XOM") as seen:
@@ -117,6 +119,7 @@ async def test_discovery_follows_new_pools_and_reorganisations(real):
         assert len(await seen.pools()) == 4
 
 
+@pytest.mark.usefixtures("_limited")
 async def test_the_template_trades_and_counts_its_volume(real):
     world, pair = real.world, real.pair(**DOLLARS)
     async with world.routing() as routing:

@@ -43,12 +43,12 @@ class Case(NamedTuple):
 
 CASES = {  # with the least and the most that the bot takes, in basis points, and the share linked
     "naive": (Case("none", slippage="3"), 150, 300, 1),
-    "basic": (Case("basic"), 25, 50, 1),
     "enhanced": (Case("enhanced"), 0, 0, 1),
-    "maximum": (Case("maximum"), 0, 0, 1 / TRADERS),
 }
 FURTHER_CASES = {
     "none": (Case("none"), 25, 50, 1),
+    "basic": (Case("basic"), 25, 50, 1),
+    "maximum": (Case("maximum"), 0, 0, 1 / TRADERS),
     "basic in slices": (Case("basic", slices=5), 0, 0, 1),
     "leaking builder": (Case("enhanced", does_builder_leak=True), 25, 50, 1),
     "exact shielding": (Case("maximum", shielded=lambda sale: sale + 1), 0, 0, 1),

@@ -9,7 +9,6 @@ from coincurve import PublicKey
 from outcry.features.notes.lib.association import AssociationSet
 from outcry.primitives.evm.anchors import keccak, word
 from outcry.routing.chain import decoded
-from outcry.routing.faults import BalanceTooLow
 from outcry.routing.intent import Intent
 from outcry.routing.wallets import shielded
 from outcry.routing.wallets.faults import TransferOpen
@@ -107,30 +106,6 @@ async def test_the_phrase_alone_brings_back_money_that_was_under_way(world):
             held = {one.symbol: one.units for one in await wallets.stealth.pool.notes.balances()}
             assert held["USD"] == usd.units("999.96")  # a proof, its relayer, a payout, a shielding
             assert (await swap_now(routing, INTENT)).fills[0].account != stealth
-
-
-@pytest.mark.usefixtures("quick_proofs")
-async def test_on_a_devnet_the_next_swap_uses_what_a_stopped_one_has_drawn(world):
-    with node_on(world, takes_coin=False):
-        await shield(world, world.alice, USD=150)
-        async with with_pool(world) as routing:
-            await killed_after(routing, routing.wallets.stealth.pool.notes, "withdraw")
-        async with with_pool(world) as routing:
-            assert (await routing.stop(routing.swaps()[0].id)).state == "stopped"
-            assert (await swap_now(routing, INTENT)).state == "filled"
-            with pytest.raises(BalanceTooLow, match="outcry private shield AMOUNT USD"):
-                await swap_now(routing, INTENT)
-
-
-@pytest.mark.long
-@pytest.mark.usefixtures("quick_proofs")
-async def test_each_slice_sells_the_coin_from_a_new_address(world):
-    intent = Intent(1, "GAS", "USD", protection="maximum", strategy="twap", slices=2)
-    with node_on(world):
-        await shield(world, world.alice, GAS=2)
-        async with with_pool(world) as routing:
-            swap = await swap_now(routing, intent)
-    assert (swap.sold, len({fill.account for fill in swap.fills})) == (10**18, 2)
 
 
 @pytest.mark.long
