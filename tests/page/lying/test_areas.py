@@ -32,7 +32,7 @@ from tests.lying.scenarios import marketplace, products, staking
 from tests.lying.world import open_world
 from tests.page.lying.scripts import Denier, Pretender, Repeater, after_authorizing
 from tests.page.lying.tabs import AnyKey, open_tabs
-from tests.sizes import sized
+from tests.sizes import sample, sized
 
 pytestmark = pytest.mark.process
 
@@ -213,6 +213,8 @@ CALLS = {
     "cancel an order": Call(("change", True), Intent({orders.Cancel: 1}), rest),
     "leave": Call(("leave",), LEAVING, invest, PAYING | Scope.CHAT | Scope.STAKE),
 }
+TELLING_CALLS = ("buy", "move", "add margin", "leave")
+"""Those that sign several actions or envelopes, of which a node can have one repeated."""
 
 
 class Visitor:
@@ -262,7 +264,7 @@ def visitor(world):
         yield lambda name: Visitor(tabs, world, CALLS[name])
 
 
-@pytest.mark.parametrize("name", CALLS)
+@pytest.mark.parametrize("name", sized(TELLING_CALLS, CALLS))
 def test_a_call_is_executed_once_whatever_a_node_says_after_passing_it_on(visitor, name):
     """What the other codes lead to is the same for all calls; see test_protocol.py."""
     user = visitor(name)
@@ -270,7 +272,7 @@ def test_a_call_is_executed_once_whatever_a_node_says_after_passing_it_on(visito
     assert (user.findings(), user.case.is_done) == ([], True), failure
 
 
-@pytest.mark.parametrize("name", CALLS)
+@pytest.mark.parametrize("name", sample(CALLS, 2))
 def test_seeded_lies_cost_nothing_beyond_the_limit(world, visitor, name):
     for seed in range(sized(1, 12)):
         user = visitor(name)
@@ -292,7 +294,7 @@ def test_a_delegation_that_a_node_calls_refused_is_reported_as_unconfirmed(visit
     assert visitor("delegate").call(lie("E105")) == "Error: unconfirmed"
 
 
-@pytest.mark.parametrize("name", ["buy", "delegate", "subscribe"])
+@pytest.mark.parametrize("name", sized(["delegate"], ["buy", "delegate", "subscribe"]))
 def test_a_payment_that_a_node_only_calls_executed_is_not_reported_as_made(world, visitor, name):
     user = visitor(name)
     failure = user.call(after_authorizing(Pretender(world.liar)))

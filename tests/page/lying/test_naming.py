@@ -8,7 +8,7 @@ import pytest
 from tests.lying.messages import answer
 from tests.lying.proxy import LyingNode
 from tests.page.frame.conftest import rollup  # noqa: F401
-from tests.page.test_vault import NODE
+from tests.page.wallets.packages import NODE
 from tests.waiting import wait_until
 
 

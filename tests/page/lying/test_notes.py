@@ -49,7 +49,7 @@ def test_a_shielding_that_a_node_calls_refused_is_reported_as_open(liar, tabs, w
 
 def test_seeded_lies_cost_a_shielding_nothing_beyond_its_amount(liar, tabs, wallet):
     with Judge(liar) as judge:
-        for seed in range(sized(2, 8)):
+        for seed in range(sized(1, 8)):
             case = judge.open(wallet.account, SHIELDING)
             lies = SeededLies(liar, seed, Wallet.create().account, delay_s_max=0.1)
             tabs.call(wallet, ["shield"], lies, has_stream=False)

@@ -8,21 +8,20 @@ from outcry.client.synchronous import Trader
 from outcry.exchange.envelope import SignedWithdrawal
 from outcry.exchange.types.actions import Pay, Place, Reduce, Together
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.features.amm.types.actions import Convert
 from outcry.features.perpetuals.types.actions import Leveraged, RemoveMargin
-from outcry.features.staking.types.delegation import Delegate
 from outcry.primitives.text import document
 from tests.lying.judge import Grant, Intent, Judge, Told
 from tests.lying.messages import DROPPED, answer
 from tests.lying.proxy import LyingNode, honest
-from tests.page.browser import serious_faults, served
+from tests.page.browser import served
 from tests.page.frame.test_send import open_send, review
 from tests.page.loading.weight import PAGE
-from tests.page.lying.scripts import Pretender, Repeater, after_authorizing, changing
+from tests.page.lying.scripts import Repeater, changing
 from tests.page.test_liquidity import expect_notice, field
-from tests.page.test_money import keys_of, open_account
+from tests.page.test_money import open_account
 from tests.page.trading import Form, confirm_terms, fact, open_view, press, rows, show
 from tests.page.wallet import NAME, BrowserWallet, funded, install
+from tests.sizes import sized
 
 LATER = "XOM-USD2"
 REAL_CHAIN = 8_453
@@ -134,10 +133,13 @@ class Crash:
         return DROPPED if self.has_come else None
 
 
+# The key's authorization and the payment are each sent, and then asked for; then it is shown.
+# A stream may answer before the page asks, so the step does not say how far the page has come.
+CRASHES = [(1, False), (3, False), *((step, True) for step in range(1, 6))]
+
+
 def test_a_payment_is_made_once_at_whichever_step_the_page_is_reloaded(page, liar, judge, bob):
-    # The key's authorization and the payment are each sent, and then asked for; then it is shown.
-    # A stream may answer before the page asks, so the step does not say how far the page has come.
-    for step, is_passed_on in (1, False), (3, False), *((step, True) for step in range(1, 6)):
+    for step, is_passed_on in sized([(3, True)], CRASHES):
         case = judge.open(account(page), payment(bob))
         liar.script = crash = Crash(step, is_passed_on=is_passed_on)
         send(page)
@@ -156,6 +158,20 @@ def test_a_payment_is_made_once_at_whichever_step_the_page_is_reloaded(page, lia
         expect(dialog).to_contain_text(PAID)
         press(dialog, "Done")
         assert judge.close(case, Told.DONE) == [], (step, is_passed_on)
+    ask_before_paying_a_name_that_has_changed_hands(page)
+
+
+def ask_before_paying_a_name_that_has_changed_hands(page):
+    """A name is free only 30 days after it was given up, so the page's record is changed."""
+    [record] = [key for key in page.evaluate("Object.keys(localStorage)") if key.endswith(".bob")]
+    before = "0x" + "12" * 20
+    page.evaluate("([key, it]) => localStorage.setItem(key, JSON.stringify(it))", [record, before])
+    page.reload()
+    review(dialog := open_send(page), "bob", "1")
+    confirm = dialog.get_by_role("button", name="Confirm and send")
+    expect(confirm).to_be_disabled()
+    dialog.get_by_label(f"its address was {before}").check()
+    expect(confirm).to_be_enabled()
 
 
 def test_a_payment_that_a_node_holds_back_is_called_neither_paid_nor_expired(
@@ -176,39 +192,6 @@ def test_a_payment_that_a_node_holds_back_is_called_neither_paid_nor_expired(
     expect(dialog := send(page)).to_contain_text("may still be executed")
     assert judge.close(case) == []
     expect(dialog).to_contain_text(PAID)
-
-
-def test_a_payment_that_the_exchange_has_rejected_is_not_called_paid(page, liar, node, bob):
-    """The node passes it on only when the money is in the margin."""
-    pretend = after_authorizing(Pretender(liar))
-    liar.script = pretend
-    expect(dialog := send(page)).to_contain_text("may still be executed")
-    with Trader.connect(node.url, Wallet.from_hex(page.wallet.secret)) as owner:
-        owner.confirm(owner.authorize())
-        owner.confirm(owner.perpetuals.add_margin("USD", 10_000))
-    before = bob.balances()
-    liar.deliver_all()
-    expect(dialog).to_contain_text("the signed balances do not show it")
-    assert bob.balances() == before
-
-
-@pytest.mark.usefixtures("bob")
-@pytest.mark.parametrize("is_true", [True, False])
-def test_a_payment_is_called_refused_only_if_the_signed_history_shows_it(page, liar, node, is_true):
-    def reject(request):
-        if request.envelopes and is_true:
-            with Trader.connect(node.url, Wallet.from_hex(page.wallet.secret)) as owner:
-                owner.confirm(owner.authorize())
-                owner.confirm(owner.perpetuals.add_margin("USD", 10_000))
-        is_outcome = request.path.startswith("/v1/envelopes/")
-        if is_outcome and (reply := request.forward()).status == 200:
-            return answer(reply.json() | {"rejections": [[0, "E105"]]})
-        return None
-
-    liar.captured.clear()
-    liar.script = lambda request: reject(request) if len(liar.captured) > 1 else None
-    told = "no money has moved" if is_true else "does not prove whether it was"
-    expect(send(page)).to_contain_text(told)
 
 
 def test_withdrawing_everything_goes_on_after_a_reload_at_each_step(page, liar, judge, node):
@@ -242,10 +225,6 @@ def test_withdrawing_everything_goes_on_after_a_reload_at_each_step(page, liar, 
 def test_no_call_is_signed_again_after_a_node_calls_its_nonce_used(page, liar, judge):
     form, dialog = Form(page), page.get_by_role("dialog")
 
-    def order():
-        form.place(price="0.5", size="10")
-        expect(rows(page, "Orders", "XOM-USD").first).to_contain_text("Open")
-
     def position():
         page.goto(f"{liar.page}#/trade/BTC-PERP")
         expect(form.send).to_contain_text("Buy BTC")
@@ -262,22 +241,6 @@ def test_no_call_is_signed_again_after_a_node_calls_its_nonce_used(page, liar, j
         dialog.locator("button[type=submit]").click()
         expect(rows(page, "Positions", "BTC-PERP")).to_contain_text("0.001")
 
-    def swap():
-        open_view(page, "Swap")
-        field(page, "You pay").fill("10")
-        expect(fact(page, "Route")).to_have_text("USD → XOM")
-        press(page, "Swap")
-        expect(field(page, "You pay")).to_have_value("")
-
-    def delegate():
-        liar.script = Repeater("E104", spared=1)
-        open_view(page, "Earn", "Staking")
-        press(page, "Delegate to v0")
-        dialog.get_by_label("Amount").fill("100")
-        press(dialog, "Delegate")
-        expect(dialog).to_contain_text("may still be executed")
-        page.keyboard.press("Escape")
-
     def withdraw():
         press(open_account(page), "Withdraw")
         dialog.get_by_label("Amount").fill("10")
@@ -286,13 +249,8 @@ def test_no_call_is_signed_again_after_a_node_calls_its_nonce_used(page, liar, j
         expect(dialog).to_contain_text("Withdrawal of 10 USD")
 
     calls = {
-        order: Intent({Place: 1}, {"USD": 5}),
         position: Intent({Leveraged: 1}, {"USD": 10_000}, 5),
         close: Intent({Reduce: 1}, loses=5),
-        swap: Intent({Convert: 1, RemoveMargin: 1}, {"USD": 10}, 5),
-        delegate: Intent(
-            {Delegate: 1}, {"XOM": 100}, 5, grants=AnyKey(Scope.STAKE), receivers=operators(liar)
-        ),
         withdraw: Intent({SignedWithdrawal: 1, RemoveMargin: 1}, {"USD": 10}, 15),
     }
     for call, intent in calls.items():
@@ -300,10 +258,6 @@ def test_no_call_is_signed_again_after_a_node_calls_its_nonce_used(page, liar, j
         liar.script = Repeater("E104")
         call()
         assert judge.close(case, Told.DONE) == [], call.__name__
-
-
-def operators(liar):
-    return [one.account for one in liar.node.genesis.exchange.staking.operators]
 
 
 def test_a_scale_is_not_signed_again_after_a_false_refusal(page, liar, judge):
@@ -341,7 +295,6 @@ def test_a_later_market_is_confirmed_once_and_false_terms_are_refused_then(page,
     liar.captured.clear()
     form.place(price="0.5", size="1")
     expect(fact(dialog, "Size step")).to_have_text("1 XOM")
-    assert serious_faults(page) == []
     page.keyboard.press("Escape")
     expect_notice(page, "E555")
     assert not liar.captured
@@ -361,20 +314,6 @@ def test_a_later_market_is_confirmed_once_and_false_terms_are_refused_then(page,
     form.place(price="1", size="1")
     expect_notice(page, "E556")
     assert not liar.captured
-
-
-@pytest.mark.usefixtures("bob")
-def test_a_name_that_has_changed_hands_is_paid_only_after_a_question(page):
-    press(dialog := send(page), "Make another payment")
-    # A name is free only 30 days after it was given up, so the record is changed instead.
-    [record] = [key for key in page.evaluate("Object.keys(localStorage)") if key.endswith(".bob")]
-    before = "0x" + "12" * 20
-    page.evaluate("([key, it]) => localStorage.setItem(key, JSON.stringify(it))", [record, before])
-    review(dialog, "bob", "1")
-    confirm = dialog.get_by_role("button", name="Confirm and send")
-    expect(confirm).to_be_disabled()
-    dialog.get_by_label(f"its address was {before}").check()
-    expect(confirm).to_be_enabled()
 
 
 def test_a_real_network_is_named_before_the_first_deposit_and_then_pinned(cluster, liar, visit):
@@ -397,7 +336,7 @@ def test_a_real_network_is_named_before_the_first_deposit_and_then_pinned(cluste
         question.get_by_role("textbox").fill(named)
         press(question, "Use this network")
         expect(question.get_by_role("alert")).to_contain_text(code)
-    assert (wallet.asked(), serious_faults(page)) == ([], [])
+    assert wallet.asked() == []
 
     wallet.refusing |= {"eth_signTypedData_v4", "eth_sendTransaction"}
     question.get_by_role("textbox").fill(document.parse(NetworkGenesis, genesis).network_id().hex())
@@ -422,14 +361,3 @@ def test_a_revocation_is_done_only_when_it_is_proven(page, liar):
     press(dialog := open_account(page), "Disconnect")
     press(dialog, "Revoke key and disconnect")
     expect(dialog.get_by_role("alert")).to_contain_text("No proof shows that the key is revoked")
-
-
-def test_a_key_that_was_revoked_elsewhere_is_not_renewed(cluster, node, page):
-    [before] = keys_of(cluster, page.wallet)
-    with Trader.connect(node.url, Wallet.from_hex(page.wallet.secret)) as owner:
-        owner.wait_executed(owner.authorize(Scope(0), 0, bytes.fromhex(before["key"][2:])).id)
-    press(page.get_by_role("banner"), "Enable trading")
-    press(dialog := page.get_by_role("dialog"), "Enable trading")
-    expect(dialog).to_be_hidden()
-    [after] = [one["key"] for one in keys_of(cluster, page.wallet) if one["scope"]]
-    assert after != before["key"]

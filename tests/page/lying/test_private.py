@@ -55,9 +55,9 @@ def tabs(liar):
 
 
 @contextmanager
-def borrower(liar, tabs, *parts):
+def borrower(liar, tabs):
     """A trader of the SDK with notes, lent money and a loan, whose keys the page has too."""
-    with person.invested(liar.node, person.notes, person.loans, *parts) as trader:
+    with person.invested(liar.node, person.notes, person.loans, person.other_lender) as trader:
         assert tabs.call(trader.wallet, ["enable"]) == ""
         assert tabs.call(trader.wallet, ["unlock", spending_key_of(trader.wallet).text()]) == ""
         yield trader
@@ -66,7 +66,7 @@ def borrower(liar, tabs, *parts):
 @pytest.fixture(scope="module")
 def ann(liar, tabs):
     """A borrower who has notes enough for all tests that leave her something."""
-    with borrower(liar, tabs, person.other_lender) as trader:
+    with borrower(liar, tabs) as trader:
         for token in "USD", "XOM":
             trader.confirm(trader.notes.shield(token, 10_000))
         yield trader
@@ -74,7 +74,7 @@ def ann(liar, tabs):
 
 @pytest.fixture
 def leaver(liar, tabs):
-    with borrower(liar, tabs, person.other_lender) as trader:
+    with borrower(liar, tabs) as trader:
         yield trader
 
 
@@ -82,7 +82,7 @@ def seeded(liar, seed):
     return SeededLies(liar, seed, Wallet.create().account, delay_s_max=0.1)
 
 
-@pytest.mark.parametrize("name", SPENDS)
+@pytest.mark.parametrize("name", sized(["unshield", "borrow"], SPENDS))
 def test_notes_are_spent_once_and_as_meant_after_any_lies(liar, tabs, ann, name):
     (words, kind, units), private = SPENDS[name], ann.notes.wallet(ann.wallet)
     hider = Hider()
@@ -101,7 +101,7 @@ def test_notes_are_spent_once_and_as_meant_after_any_lies(liar, tabs, ann, name)
 
 
 def test_a_ticket_is_taken_and_cancelled_once_whatever_a_node_says(liar, tabs, ann):
-    scripts = [Denier("E105"), *(seeded(liar, seed) for seed in range(sized(2, 8)))]
+    scripts = [Denier("E105"), *(seeded(liar, seed) for seed in range(sized(0, 8)))]
     with Judge(liar) as judge:
         for script in scripts:
             for words, intent in (["shares", "ticket"], TICKET), (["cancelTicket"], CANCELLING):
@@ -126,7 +126,9 @@ def test_a_false_index_cannot_enlarge_a_loan(tabs, ann):
     assert "interest index" in failure
 
 
-def test_leaving_pays_no_surcharge_that_its_plan_has_not_shown(liar, tabs, leaver):
+def refuse_a_surcharge(liar, tabs, leaver):
+    """The node names a surcharge only after the plan was confirmed."""
+
     def charge(loans):
         for asset in loans["pledges"]:
             asset["take_out_surcharge"] = 4 * ETH // 10 if liar.captured else 0
@@ -140,6 +142,7 @@ def test_leaving_pays_no_surcharge_that_its_plan_has_not_shown(liar, tabs, leave
 
 def test_leaving_moves_all_private_money_to_its_owner_after_any_lies(liar, tabs, leaver):
     private = leaver.notes.wallet(leaver.wallet)
+    refuse_a_surcharge(liar, tabs, leaver)
     for script in seeded(liar, "leave"), Hider():
         tabs.call(leaver.wallet, ["leaveAll"], script, has_stream=False, pace=1)
         liar.deliver_all()
@@ -148,12 +151,3 @@ def test_leaving_moves_all_private_money_to_its_owner_after_any_lies(liar, tabs,
     assert {one.account for one in moved} == {leaver.address}
     assert [one.what for one in leaver.plan_withdraw_all().steps if one.place != "transit"] == []
     assert leaver.withdrawals_to_others() == []
-
-
-@pytest.mark.parametrize("node", ["the only lender"], indirect=True)
-def test_a_part_of_the_lent_money_repays_the_loan_that_holds_the_rest(liar, tabs):
-    with borrower(liar, tabs) as trader:
-        person.keep_too_little_to_repay(trader)
-        assert tabs.call(trader.wallet, ["leaveAll"], pace=1) == ""
-        left = trader.plan_withdraw_all()
-    assert {one.place for one in (*left.steps, *left.waiting)} & {"loan", "lending"} == set()

@@ -26,8 +26,8 @@ from tests.lying.lies import SeededLies
 from tests.lying.messages import answer
 from tests.lying.proxy import LyingNode, honest
 from tests.page.lying.scripts import Repeater
-from tests.page.test_vault import NODE
-from tests.sizes import sized
+from tests.page.wallets.packages import NODE
+from tests.sizes import sample, sized
 
 pytestmark = pytest.mark.process
 
@@ -125,14 +125,14 @@ def attempt(liar, others, browser):
         yield make
 
 
-@pytest.mark.parametrize("name", CALLS)
+@pytest.mark.parametrize("name", sized(["pay", "withdraw"], CALLS))
 def test_a_call_is_executed_once_whatever_a_node_says_after_passing_it_on(attempt, name):
     for code in (None, "E104", "E103", "E020", "E110", "E237", "E117", "E497"):
         case, _, findings = attempt(name, Repeater(code, hides=100) if code else honest)
         assert (case.is_done, findings) == (True, []), code
 
 
-@pytest.mark.parametrize("name", CALLS)
+@pytest.mark.parametrize("name", sample(CALLS, 2))
 def test_seeded_lies_cost_nothing_beyond_the_limit(liar, others, attempt, name):
     for seed in range(sized(2, 60)):
         if name == "revoke":

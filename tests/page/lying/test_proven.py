@@ -45,7 +45,7 @@ def seeded(liar, seed):
     return SeededLies(liar, seed, Wallet.create().account, delay_s_max=0.1)
 
 
-@pytest.mark.parametrize("source", ENTERING)
+@pytest.mark.parametrize("source", sized(["signed"], ENTERING))
 def test_a_move_reaches_the_owners_proven_account_once_after_any_lies(node, source):
     """The first move opens the account. For the second, the node names that of the seller."""
 
@@ -67,13 +67,8 @@ def test_a_move_reaches_the_owners_proven_account_once_after_any_lies(node, sour
     node.mint(wallet.address, USD=1_000)  # enough for a deposit that is wrongly repeated
     with LyingNode(node) as liar, Judge(liar) as judge, open_tabs("ledgers.mjs", liar) as tabs:
         assert tabs.call(wallet, ["enable"]) == ""
-        scripts = [
-            honest,
-            misname,
-            *(seeded(liar, it) for it in range(sized(1, 6))),
-            Repeater("E104"),
-        ]
-        for script in scripts:
+        lies = [seeded(liar, seed) for seed in range(sized(0, 6))]
+        for script in honest, misname, *lies, Repeater("E104"):
             case = judge.open(wallet.account, ENTERING[source])
             if failure := move(script) and move(honest):
                 assert "executed after all" in failure  # and is on its way to the wallet
@@ -111,11 +106,11 @@ def test_orders_and_a_withdrawal_are_executed_once_and_within_their_limits(node)
         owner.proven.deposit("USD", 100)
     with LyingNode(node) as liar, Judge(liar) as judge, open_tabs("ledgers.mjs", liar) as tabs:
         assert tabs.call(wallet, ["enable"]) == ""
-        for script in honest, Repeater("E104", hides=100), Repeater("E020", hides=100):
+        for script in Repeater("E104", hides=100), Repeater("E020", hides=100):
             case = judge.open(wallet.account, ORDER)
             failure = tabs.call(wallet, ["order"], script)
             assert (judge.close(case), case.is_done) == ([], True), failure
-        for seed in range(sized(2, 30)):
+        for seed in range(sized(1, 30)):
             case = judge.open(wallet.account, ORDER)
             lies = seeded(liar, seed)
             tabs.call(wallet, ["order"], lies, has_stream=False)

@@ -30,7 +30,7 @@ WITHDRAWAL = Intent({SignedWithdrawal: 1}, {"USD": 10}, 10)
 def test_a_deposit_reaches_its_owner_once_after_any_lies(liar, tabs, wallet):  # noqa: F811
     liar.node.mint(wallet.address, USD=100)
     with Judge(liar) as judge:
-        for seed in range(sized(2, 8)):
+        for seed in range(sized(1, 8)):
             case = judge.open(wallet.account, DEPOSIT)
             lies = SeededLies(liar, seed, Wallet.create().account, delay_s_max=0.1)
             if tabs.call(wallet, ["deposit", LOOKS["lied to"]], lies, has_stream=False):
