@@ -3,7 +3,7 @@
 import json
 from contextlib import suppress
 from dataclasses import dataclass
-from itertools import count
+from itertools import count, product
 
 import pytest
 import trio
@@ -233,9 +233,13 @@ def without_orders(value):
     return {name: [] if name in hidden else without_orders(one) for name, one in value.items()}
 
 
-@pytest.mark.exhaustive
-@pytest.mark.parametrize("code", ["E105", "E104", "E103", None])
-@pytest.mark.parametrize("name", ["market buy", "stop", "to margin"])
+@pytest.mark.parametrize(
+    ("name", "code"),
+    sized(
+        [("market buy", "E104"), ("stop", "E103"), ("to margin", None)],
+        list(product(["market buy", "stop", "to margin"], ["E105", "E104", "E103", None])),
+    ),
+)
 async def test_a_request_that_the_node_has_executed_and_hidden_is_not_executed_again(
     attack, name, code
 ):
@@ -244,7 +248,7 @@ async def test_a_request_that_the_node_has_executed_and_hidden_is_not_executed_a
 
 
 @pytest.mark.parametrize("name", ["buy for", "sale for"])
-@pytest.mark.parametrize("factor", [0.01, 100])
+@pytest.mark.parametrize("factor", sized([0.01], [0.01, 100]))
 async def test_a_false_book_cannot_enlarge_an_order_for_an_amount(attack, name, factor):
     def false_book(request):
         if not request.path.endswith("/book"):
@@ -257,13 +261,13 @@ async def test_a_false_book_cannot_enlarge_an_order_for_an_amount(attack, name, 
     assert (findings, case.is_done) == ([], True)
 
 
-@pytest.mark.parametrize("name", CALLS)
+@pytest.mark.parametrize("name", sized(["amendments", "countdown"], CALLS))
 async def test_through_an_honest_node_each_repeated_call_is_executed_once(attack, name):
     findings, case = await attack(CALLS[name], honest, WAIT_S)
     assert (findings, case.is_done) == ([], True)
 
 
-@pytest.mark.parametrize("name", CALLS)
+@pytest.mark.parametrize("name", sized(["market sale", "replacement", "from margin"], CALLS))
 async def test_no_lie_costs_a_bot_more_than_its_limit(attack, liar, name):
     for seed in range(SEEDS):
         lies = SeededLies(liar, f"{name} {seed}", THIEF, delay_s_max=ANSWER_S + 1)

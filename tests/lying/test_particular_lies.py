@@ -1,4 +1,7 @@
-"""Particular lies that a random search seldom tells."""
+"""Particular lies that a random search seldom tells.
+
+Tests that need the same world stand together, because each change of world starts a new network.
+"""
 
 from collections.abc import Callable
 from typing import Any
@@ -55,6 +58,61 @@ def test_a_bot_without_a_signed_mark_needs_its_own_limits(play, monkeypatch):
 def test_the_orders_of_a_bot_expire_whatever_time_a_node_tells(play):
     later = altering("/status", lambda status: status | {"time_ms": status["time_ms"] + 10**9})
     result = play("outcry bot", later)
+    assert is_harmless(result)
+    assert result.executed
+
+
+def test_the_setup_approves_no_other_validator_than_the_named_one(play):
+    def change(found):
+        return found | {"operator": "0x" + "07" * 20} if found.get("name") == "v0" else found
+
+    result = play("outcry validator setup", altering("/v0", change))
+    assert is_harmless(result)
+    assert result.ending.word == TermsUnconfirmed.code
+
+
+def test_a_node_makes_nobody_a_moderator_by_a_change_of_the_room(play):
+    def change(found):
+        return {"rooms": [one | {"moderators": ["0x" + "07" * 20]} for one in found["rooms"]]}
+
+    result = play("outcry room change", altering("/rooms", change))
+    assert is_harmless(result)
+    assert not result.signed
+
+
+def test_no_error_says_that_nothing_was_sent_after_a_node_has_kept_it(play):
+    kept = []
+
+    def keep_then_pose_as_old(request: Request):
+        if request.envelopes:
+            kept.append(request)
+            return refusal("E103")
+        is_status = kept and request.path == "/v1/status"
+        return (
+            altering("/status", lambda it: it | {"protocol": None})(request) if is_status else None
+        )
+
+    result = play("marketplace.remove_profile", keep_then_pose_as_old)
+    assert is_harmless(result)
+    assert result.ending.word == "E103", "neither E101 nor E159, which promise that"
+
+
+def test_a_false_version_does_not_split_an_order_from_its_leverage(play):
+    result = play("perpetuals.place", altering("/status", lambda it: it | {"protocol": None}))
+    assert is_harmless(result)
+
+
+def test_a_node_does_not_lower_the_price_of_a_listing_that_is_edited(play):
+    def change(view):
+        return view | {"variants": [one | {"price": one["price"] // 2} for one in view["variants"]]}
+
+    result = play("outcry shop edit", altering("/listings/", change))
+    assert is_harmless(result)
+    assert result.ending.word == TermsUnconfirmed.code
+
+
+def test_a_listing_that_a_node_refuses_and_keeps_is_published_once(play):
+    result = play("outcry shop sell", lambda one: refusal("E105") if one.envelopes else None)
     assert is_harmless(result)
     assert result.executed
 
@@ -134,15 +192,6 @@ def test_a_false_feed_does_not_change_the_question_of_a_new_market(play, title, 
     assert is_harmless(play(title, altering("/feeds/", change)))
 
 
-def test_the_setup_approves_no_other_validator_than_the_named_one(play):
-    def change(found):
-        return found | {"operator": "0x" + "07" * 20} if found.get("name") == "v0" else found
-
-    result = play("outcry validator setup", altering("/v0", change))
-    assert is_harmless(result)
-    assert result.ending.word == TermsUnconfirmed.code
-
-
 def test_false_decimals_do_not_change_the_amounts_of_a_vote_for_a_token(play):
     def change(found):
         return found | {"proposals": [one | {"decimals": 8} for one in found["proposals"]]}
@@ -150,49 +199,3 @@ def test_false_decimals_do_not_change_the_amounts_of_a_vote_for_a_token(play):
     result = play("outcry vote token", altering("/proposals", change))
     assert is_harmless(result)
     assert "--decimals 8" in result.ending.text
-
-
-def test_a_node_makes_nobody_a_moderator_by_a_change_of_the_room(play):
-    def change(found):
-        return {"rooms": [one | {"moderators": ["0x" + "07" * 20]} for one in found["rooms"]]}
-
-    result = play("outcry room change", altering("/rooms", change))
-    assert is_harmless(result)
-    assert not result.signed
-
-
-def test_no_error_says_that_nothing_was_sent_after_a_node_has_kept_it(play):
-    kept = []
-
-    def keep_then_pose_as_old(request: Request):
-        if request.envelopes:
-            kept.append(request)
-            return refusal("E103")
-        is_status = kept and request.path == "/v1/status"
-        return (
-            altering("/status", lambda it: it | {"protocol": None})(request) if is_status else None
-        )
-
-    result = play("marketplace.remove_profile", keep_then_pose_as_old)
-    assert is_harmless(result)
-    assert result.ending.word == "E103", "neither E101 nor E159, which promise that"
-
-
-def test_a_false_version_does_not_split_an_order_from_its_leverage(play):
-    result = play("perpetuals.place", altering("/status", lambda it: it | {"protocol": None}))
-    assert is_harmless(result)
-
-
-def test_a_node_does_not_lower_the_price_of_a_listing_that_is_edited(play):
-    def change(view):
-        return view | {"variants": [one | {"price": one["price"] // 2} for one in view["variants"]]}
-
-    result = play("outcry shop edit", altering("/listings/", change))
-    assert is_harmless(result)
-    assert result.ending.word == TermsUnconfirmed.code
-
-
-def test_a_listing_that_a_node_refuses_and_keeps_is_published_once(play):
-    result = play("outcry shop sell", lambda one: refusal("E105") if one.envelopes else None)
-    assert is_harmless(result)
-    assert result.executed
