@@ -7,9 +7,24 @@ from outcry.client.store import wallet_store
 from outcry.client.wallet import AUTHORIZED_S
 from outcry.connector.account import sender
 from outcry.primitives import keystore
+from outcry.testing import local_node
 from tests.client.terms.trusting import accept_any
 from tests.connector.bot import profile_in, running
 from tests.waiting import WAIT_S
+
+
+@pytest.fixture(scope="module")
+def shared_node():
+    with local_node() as started:
+        yield started
+
+
+@pytest.fixture
+def node(request):
+    """The file's node. A test that moves the clock, or needs no earlier trades, asks for
+    `outcry_node`, and then all its fixtures use that."""
+    name = "outcry_node" if "outcry_node" in request.fixturenames else "shared_node"
+    return request.getfixturevalue(name)
 
 
 @asynccontextmanager
@@ -20,19 +35,21 @@ async def funded(node):
         await trader.confirm(await trader.authorize())
         await trader.confirm(await trader.perpetuals.add_margin("USD", 100_000))
         yield trader
+        if await trader.orders() or await trader.waiting_orders():
+            await trader.confirm(await trader.cancel_all())
 
 
 @pytest.fixture
-async def maker(outcry_node):
+async def maker(node):
     """A trader with 100,000 XOM, 100,000 USD, and as much margin."""
-    async with funded(outcry_node) as trader:
+    async with funded(node) as trader:
         yield trader
 
 
 @pytest.fixture
-async def owner(outcry_node):
+async def owner(node):
     """The owner of the connector's account, who has as much as the maker."""
-    async with funded(outcry_node) as trader:
+    async with funded(node) as trader:
         yield trader
 
 
@@ -49,6 +66,6 @@ async def profile(owner, tmp_path, monkeypatch):
 
 
 @pytest.fixture
-async def bot(outcry_node, profile):
-    async with running(outcry_node.url, profile) as started:
+async def bot(node, profile):
+    async with running(node.url, profile) as started:
         yield started

@@ -66,6 +66,7 @@ async def test_paging_by_id_goes_on_after_a_fill_outside_the_book(bot, maker, ow
         assert page == rows[index + 1 : index + 3]
 
 
+@pytest.mark.usefixtures("outcry_node")
 async def test_fills_outside_two_books_in_one_block_each_have_their_order(bot, maker, owner):
     await open_market(maker, "USD-XOM")
     for name in "XOM-USD", "USD-XOM":

@@ -111,6 +111,7 @@ async def test_times_in_microseconds_and_unknown_options_of_a_socket_are_refused
 
 
 @both
+@pytest.mark.usefixtures("outcry_node")
 async def test_a_ticker_sums_up_the_day(bot, maker, owner, market, api, ws):
     await trade(maker, owner, market, 10, 1)
     await trade(maker, owner, market, 30, "1.02")
@@ -124,6 +125,7 @@ async def test_a_ticker_sums_up_the_day(bot, maker, owner, market, api, ws):
     assert numbers(events["XOMUSD"], "c", "v") == [1.02, 40]
 
 
+@pytest.mark.usefixtures("outcry_node")
 async def test_a_ticker_leaves_out_a_trade_made_while_it_is_read(bot, maker, owner, monkeypatch):
     read = Viewer.market_statistics
 

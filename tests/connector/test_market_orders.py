@@ -69,10 +69,10 @@ async def test_a_market_order_stops_at_its_limit(bot, maker):
 
 @pytest.mark.long
 async def test_outside_a_devnet_the_signed_price_limits_a_purchase_for_an_amount(
-    outcry_node, profile, maker
+    node, profile, maker
 ):
     await maker.confirm(await maker.sell("XOM-USD", 200, 50))
-    async with running(outcry_node.url, profile, knows_network=False) as bot:
+    async with running(node.url, profile, knows_network=False) as bot:
         placed = await bot.post(ORDER, **market("BUY", None, quoteOrderQty=100))
     assert (placed["status"], placed["cummulativeQuoteQty"]) == ("EXPIRED", "0")
 
@@ -87,14 +87,14 @@ async def test_a_market_order_can_spend_nearly_all_that_is_free(bot, maker, owne
 
 @pytest.mark.long
 async def test_a_market_without_a_signed_price_needs_the_operators_range(
-    outcry_node, profile, maker, monkeypatch
+    node, profile, maker, monkeypatch
 ):
     monkeypatch.setattr(SignedPrices, "covers", lambda *_: False)
     for price in 1, "1.2", "1.3":
         await maker.confirm(await maker.sell("XOM-USD", 10, price))
-    async with running(outcry_node.url, profile, knows_network=False) as bot:
+    async with running(node.url, profile, knows_network=False) as bot:
         for order in market("BUY", 30), market("BUY", None, quoteOrderQty=30):
             assert "--price-range" in (await refusal(bot.post(ORDER, **order))).msg
     ranges = {"XOM-USD": ("0.8", "1.25")}
-    async with running(outcry_node.url, profile, knows_network=False, price_ranges=ranges) as bot:
+    async with running(node.url, profile, knows_network=False, price_ranges=ranges) as bot:
         assert (await bot.post(ORDER, **market("BUY", 30)))["cummulativeQuoteQty"] == "22"

@@ -18,6 +18,7 @@ from outcry.connector.account.intents import Intents
 from outcry.connector.account.sender import Sender
 from outcry.connector.api import now_ms
 from tests.connector.bot import Refused, limit, market, refusal, running
+from tests.sizes import sized
 from tests.waiting import WAIT_S
 
 pytestmark = pytest.mark.long
@@ -84,8 +85,8 @@ class Killer:
 
 
 @pytest.fixture
-def killer(outcry_node, profile, tmp_path):
-    return Killer(outcry_node, profile, tmp_path)
+def killer(node, profile, tmp_path):
+    return Killer(node, profile, tmp_path)
 
 
 def moments(*steps):
@@ -97,9 +98,9 @@ async def transfers(owner):
     return len(await owner.perpetuals.account_margin_history(owner.address)) - 1
 
 
-@pytest.mark.parametrize("client_id", ["given", "none"])
+@pytest.mark.parametrize("client_id", sized(["given"], ["given", "none"]))
 async def test_an_order_is_placed_once_wherever_the_connector_is_killed(
-    killer, outcry_node, profile, maker, owner, client_id
+    killer, node, profile, maker, owner, client_id
 ):
     await maker.confirm(await maker.sell("XOM-USD", 500, 1))
     steps = moments(*FIRST_STEPS, (Intents, "end"), (Sender, "place"))
@@ -108,42 +109,42 @@ async def test_an_order_is_placed_once_wherever_the_connector_is_killed(
             {"newClientOrderId": f"o{count}"} if client_id == "given" else {"timestamp": now_ms()}
         )
         await killer.kill(step, when, ORDER, **market("BUY", 10, **same))
-        async with running(outcry_node.url, profile) as bot:
+        async with running(node.url, profile) as bot:
             answer = await bot.post(ORDER, **market("BUY", 10, **same))
         assert (answer["type"], answer["status"]) == ("MARKET", "FILLED"), (step, when)
         assert len(await owner.fills("XOM-USD")) == count, (step, when)
 
 
 async def test_a_transfer_is_paid_once_wherever_the_connector_is_killed(
-    killer, outcry_node, profile, owner
+    killer, node, profile, owner
 ):
     steps = moments(*FIRST_STEPS, (Intents, "end"), (Sender, "transfer"))
     for count, (step, when) in enumerate(steps, 1):
         request = MOVE | {"timestamp": now_ms()}
         await killer.kill(step, when, TRANSFER, **request)
-        async with running(outcry_node.url, profile) as bot:
+        async with running(node.url, profile) as bot:
             assert await bot.post(TRANSFER, **request) == await bot.post(TRANSFER, **request)
         assert await transfers(owner) == count, (step, when)
 
 
 async def test_a_transfer_that_is_signed_anew_after_a_second_kill_is_paid_once(
-    killer, outcry_node, profile, owner
+    killer, node, profile, owner
 ):
     for count, (step, when) in enumerate(moments(*RECOVERY_STEPS), 1):
         await killer.kill((Submitter, "deliver"), "before", TRANSFER, **MOVE)
         await killer.kill(step, when)
-        async with running(outcry_node.url, profile) as bot:
+        async with running(node.url, profile) as bot:
             await bot.post(TRANSFER, **MOVE)
         assert await transfers(owner) == count, (step, when)
 
 
 async def test_a_stale_order_is_not_placed_after_a_restart(
-    killer, outcry_node, profile, owner, monkeypatch
+    killer, node, profile, owner, monkeypatch
 ):
     order = limit("BUY", 10, 1, newClientOrderId="stale")
     await killer.kill((Submitter, "deliver"), "before", ORDER, **order)
     monkeypatch.setattr(outbox, "RESEND_MS_MAX", -1)
-    async with running(outcry_node.url, profile) as bot:
+    async with running(node.url, profile) as bot:
         assert "new client id" in (await refusal(bot.post(ORDER, **order))).msg
     assert await owner.orders(closed=True) == []
 

@@ -71,17 +71,17 @@ async def test_a_retry_after_an_unknown_outcome_trades_once(
 
 @pytest.mark.long
 async def test_a_retry_trades_once_even_if_the_journal_has_lost_its_last_commits(
-    outcry_node, profile, maker, owner, tmp_path
+    node, profile, maker, owner, tmp_path
 ):
     await maker.confirm(await maker.sell("XOM-USD", 500, 1))
-    async with running(outcry_node.url, profile):
+    async with running(node.url, profile):
         pass
     flushed = shutil.ignore_patterns("*.intents.sqlite")  # before each envelope leaves
     shutil.copytree(profile.store.path(), tmp_path / "earlier", ignore=flushed)
-    async with running(outcry_node.url, profile) as bot:
+    async with running(node.url, profile) as bot:
         first = await bot.post(ORDER, **ONCE)
     shutil.copytree(tmp_path / "earlier", profile.store.path(), dirs_exist_ok=True)
-    async with running(outcry_node.url, profile) as bot:
+    async with running(node.url, profile) as bot:
         assert await bot.post(ORDER, **ONCE) == first
     assert len(await owner.fills("XOM-USD")) == 1
 
@@ -157,13 +157,11 @@ async def test_what_happened_during_a_restart_is_streamed_afterwards(
 
 
 @pytest.mark.long
-async def test_orders_from_before_the_first_start_keep_their_totals(
-    outcry_node, profile, maker, owner
-):
+async def test_orders_from_before_the_first_start_keep_their_totals(node, profile, maker, owner):
     await maker.confirm(await maker.sell("XOM-USD", 30, "0.99"))
     await owner.confirm(await owner.buy("XOM-USD", 10, client_id="ended"))
     await owner.confirm(await owner.buy("XOM-USD", 50, 1))
-    async with running(outcry_node.url, profile) as bot, bot.user_data() as socket:
+    async with running(node.url, profile) as bot, bot.user_data() as socket:
         await maker.confirm(await maker.sell("XOM-USD", 30))
         [report] = await events(socket, 1, "executionReport")
         ended = await bot.get(ORDER, **XOM, origClientOrderId="ended")
@@ -181,13 +179,13 @@ async def test_a_fill_outside_the_book_has_one_id_in_stream_and_history(bot, mak
 
 
 @pytest.mark.long
-async def test_a_gap_that_is_too_long_stops_the_connector(outcry_node, profile, owner, monkeypatch):
+async def test_a_gap_that_is_too_long_stops_the_connector(node, profile, owner, monkeypatch):
     monkeypatch.setattr(catch_up, "MISSED_ROWS_MAX", 0)
-    async with running(outcry_node.url, profile):
+    async with running(node.url, profile):
         pass
     await owner.confirm(await owner.buy("XOM-USD", 10, 1))
     with pytest.raises(ConnectorTooFarBehind):
-        async with running(outcry_node.url, profile):
+        async with running(node.url, profile):
             pass
 
 

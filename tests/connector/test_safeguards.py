@@ -20,9 +20,9 @@ async def start(node, profile, **options):
         pass
 
 
-async def test_the_key_cannot_withdraw(outcry_node, profile):
+async def test_the_key_cannot_withdraw(node, profile):
     key = profile.key()
-    async with Trader.connect(outcry_node.url, key.wallet(), sealed=False) as own:
+    async with Trader.connect(node.url, key.wallet(), sealed=False) as own:
         with pytest.raises(RefusedByNode) as refused:
             await own.acting_for(key.account).batch([Withdraw(0, 10**6, own.address)])
     assert refused.value.code == "E109"
@@ -47,38 +47,38 @@ async def test_the_key_warns_before_it_expires_and_is_renewed_while_in_use(
         assert (await bot.post("/api/v3/order", **limit("BUY", 10, 1)))["status"] == "NEW"
 
 
-async def test_a_revoked_key_is_never_authorized_again(outcry_node, profile, owner):
+async def test_a_revoked_key_is_never_authorized_again(node, profile, owner):
     revoked = profile.key()
     wallet = revoked.wallet()
     await owner.confirm(
         await owner.authorize(Scope(0), key=wallet.trading.public, broker=wallet.account)
     )
     with pytest.raises(ConnectorKeyInvalid):
-        await start(outcry_node, profile)
+        await start(node, profile)
     assert await profile.authorize(owner, 120) != revoked
 
 
-async def test_a_connector_needs_its_journal_and_its_port_for_itself(outcry_node, profile):
+async def test_a_connector_needs_its_journal_and_its_port_for_itself(node, profile):
     with pytest.raises(ConnectorPortTaken):
-        await start(outcry_node, profile, port=int(outcry_node.url.split(":")[2]))
-    async with running(outcry_node.url, profile):
+        await start(node, profile, port=int(node.url.split(":")[2]))
+    async with running(node.url, profile):
         with pytest.raises(AlreadyRunning):
-            await start(outcry_node, profile)
+            await start(node, profile)
 
 
-async def test_a_start_at_a_stalled_node_says_why_it_waits(outcry_node, profile, monkeypatch):
+async def test_a_start_at_a_stalled_node_says_why_it_waits(node, profile, monkeypatch):
     status = Trader.status
 
     async def stalled(trader):
         return replace(await status(trader), stalled_s=60)
 
     monkeypatch.setattr(Trader, "status", stalled)
-    async with running(outcry_node.url, profile) as bot:
+    async with running(node.url, profile) as bot:
         assert "outcry status" in bot.warnings[0]
 
 
-async def test_an_outage_is_reported_once_and_so_is_its_end(outcry_node, profile, monkeypatch):
-    stream, failures = Trader.stream, [NodeUnreachable(outcry_node.url, "it is down")] * 2
+async def test_an_outage_is_reported_once_and_so_is_its_end(node, profile, monkeypatch):
+    stream, failures = Trader.stream, [NodeUnreachable(node.url, "it is down")] * 2
 
     def failing(trader, channel, **key):
         if channel == "account" and failures:
@@ -86,7 +86,7 @@ async def test_an_outage_is_reported_once_and_so_is_its_end(outcry_node, profile
         return stream(trader, channel, **key)
 
     monkeypatch.setattr(Trader, "stream", failing)
-    async with running(outcry_node.url, profile) as bot:
+    async with running(node.url, profile) as bot:
         outage, end = (warning for warning in bot.warnings if "the account" in warning)
     assert "it is down" in outage
     assert end.startswith("following the account again")
@@ -103,8 +103,8 @@ async def test_the_exchange_cancels_the_orders_of_a_silent_bot(outcry_node, prof
     assert await owner.orders() == []
 
 
-async def test_a_countdown_cancels_the_orders_of_one_market(outcry_node, profile):
-    async with running(outcry_node.url, profile, cancel_after_s=3_600) as bot:
+async def test_a_countdown_cancels_the_orders_of_one_market(node, profile):
+    async with running(node.url, profile, cancel_after_s=3_600) as bot:
         for symbol, price in ("BTCUSD", 59_000), ("ETHUSD", 2_900):
             await bot.post("/fapi/v1/order", **limit("BUY", 1, price, symbol))
         async with bot.user_data(futures=True) as socket:

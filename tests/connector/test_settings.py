@@ -86,6 +86,7 @@ async def test_a_new_run_of_a_bot_can_leave_out_what_the_last_one_missed(bot):
     assert event["i"] == missed["orderId"]
 
 
+@pytest.mark.long
 async def test_a_network_without_a_dollar_has_no_settings_for_futures(tmp_path, monkeypatch):
     dollar, coin = single_node.EXCHANGE.tokens
     tokens = [structs.replace(dollar, symbol="EUR"), coin]

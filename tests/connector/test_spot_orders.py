@@ -60,6 +60,7 @@ async def test_a_stop_keeps_its_number_when_it_is_triggered(bot, maker, owner):
 
 
 @pytest.mark.long
+@pytest.mark.usefixtures("outcry_node")
 async def test_refusals_have_the_codes_and_words_that_clients_match(bot, maker):
     await maker.confirm(await maker.sell("XOM-USD", 50, 1))
     await bot.post(ORDER, **market("BUY", 10, newClientOrderId="taken"))
