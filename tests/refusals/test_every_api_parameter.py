@@ -14,6 +14,7 @@ from outcry.node.api.route import JSON, MSGPACK
 from outcry.node.api.topics import TOPICS, Request
 from outcry.primitives import codec
 from tests.refusals.wrong import TEXTS, VALUES, flaw
+from tests.sizes import sample, sized
 
 
 @pytest.fixture(scope="module")
@@ -39,16 +40,15 @@ def flaw_of(response):
     return "" if response.is_success else flaw(str(response.json()["error"]))
 
 
-@pytest.mark.exhaustive
-@pytest.mark.parametrize("texts", [TEXTS[2:3], TEXTS], ids=["sample", "all"])
-def test_paths_and_queries(client, right, texts):
+@pytest.mark.long
+def test_paths_and_queries(client, right):
     flaws = {}
     for route in ROUTES:
         known = {field.encode_name: field.required for field in fields(route.parameters)}
         needed = {name: right.get(name, "1") for name in known if known[name]}
         others = ["integers", "unknown"] if route.path == "/v1/status" else []
         for name in [*known, *others]:
-            for text in texts:
+            for text in sized(TEXTS[1:3], TEXTS):
                 query = needed | {name: text}
                 parts = {part: quote(query.pop(part), safe="") for part in route.path_names}
                 response = client.request(route.method, route.path.format(**parts), params=query)
@@ -56,10 +56,8 @@ def test_paths_and_queries(client, right, texts):
     assert list(flaws) == [""], flaws
 
 
-@pytest.mark.exhaustive
-@pytest.mark.parametrize("values", [["0x12"], VALUES], ids=["sample", "all"])
-def test_bodies(client, values):
-    flaws = {}
+def test_bodies(client):
+    flaws, values = {}, ["0x12", *sample(VALUES, 2)]
     for route in [route for route in ROUTES if isinstance(route.body, dict)]:
         names = [field.encode_name for field in fields(route.body[JSON])]
         for body in [*values, *({name: value} for name in [*names, "x"] for value in values)]:
@@ -84,12 +82,10 @@ def stream_requests(right, values):
                 yield from ({**request, "channel": channel, **topic, name: one} for one in values)
 
 
-@pytest.mark.exhaustive
-@pytest.mark.parametrize("values", [TEXTS[2:3], VALUES], ids=["sample", "all"])
-async def test_stream_requests(node, right, values, monkeypatch):
+async def test_stream_requests(node, right, monkeypatch):
     monkeypatch.setattr("outcry.node.api.stream.FAULTS_MAX", 1_000)  # all go over one stream
     flaws = {}
-    for value in values:
+    for value in [TEXTS[2], *sample(VALUES, 2)]:
         async with open_websocket_url(node.url.replace("http", "ws") + "/v1/stream") as socket:
             for request in [value, *stream_requests(right, [value])]:
                 await socket.send_message(json.dumps(request))

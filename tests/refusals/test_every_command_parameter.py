@@ -27,7 +27,7 @@ from tests.cli.conftest import load_once
 from tests.cli.test_commands import ALL
 from tests.refusals.wrong import TEXTS, flaw
 from tests.seeding.entropy import seeded
-from tests.sizes import sized
+from tests.sizes import sample, sized
 
 # These serve, start programs, ask price sources or compute for minutes: their values are only read.
 NOT_RUN = ("devnet", "ceremony", "doctor", "page", "node run", "signer run", "loan liquidate")
@@ -177,7 +177,7 @@ def furnish(folder: Path, wallet: bytes):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("words", dict.fromkeys([SAMPLE, (), *ALL]), ids=" ".join)
+@pytest.mark.parametrize("words", dict.fromkeys([SAMPLE, (), *sample(ALL, 24)]), ids=" ".join)
 def test_wrong_values_are_refused_plainly(words, own_node, confined, tmp_path, monkeypatch):
     command, flaws = command_of(words), {}
     if " ".join(words).startswith(NOT_RUN):

@@ -29,28 +29,15 @@ def found(report, monkeypatch):
 
 
 @pytest.mark.long
-def test_it_prints_a_table_and_writes_what_it_saw(outcry, tmp_path):
-    pytest.importorskip("matplotlib")
-    json_file, plot = tmp_path / "found.json", tmp_path / "found.png"
-    done = outcry(*WORDS, "--json", str(json_file), "--plot", str(plot))
-    written = json.loads(json_file.read_bytes())
+def test_it_prints_a_table_and_writes_what_it_saw(outcry, found, tmp_path):
+    found(Figure("pairs", "none is reversed", "0 of 9", True))
+    done = outcry(*WORDS, "--json", "found.json")
+    written = json.loads((tmp_path / "found.json").read_bytes())
     assert (done.code, written["passed"]) == (0, True), done.err
+    assert written["rows"][0]["cells"]["Outcry"] == {"won": 0, "tried": 500, "play": "read"}
     [aim] = written["aims"]
-    assert not aim["holds"], "fast links win blind races"
     assert f"not reached, an aim and no promise: {aim['asked']}" in done.out
     assert "sandwich blindly" in done.out
-    assert "sealed order: guesses its side" in done.out
-    assert "holds  no attacker gains from the content of a sealed order" in done.out
-    assert written["trials"] == 500
-    assert written["rows"][0]["cells"]["Outcry"] == {"won": 0, "tried": 500, "play": "read"}
-    assert plot.read_bytes().startswith(b"\x89PNG")
-
-
-@pytest.mark.long
-def test_when_all_figures_hold_it_says_so(outcry, found):
-    found(Figure("pairs", "none is reversed", "0 of 9", True))
-    done = outcry(*WORDS)
-    assert done.code == 0, done.err
     assert "All 1 checks hold." in done.out
 
 

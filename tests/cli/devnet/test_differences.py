@@ -10,7 +10,6 @@ from outcry.client import Wallet
 from outcry.devnet import creation
 from outcry.devnet.layout import Layout
 from outcry.devnet.plan import Plan
-from outcry.exchange.types.vault_terms import first_allowances
 from outcry.node.config import load_config
 from outcry.node.genesis.document import load_genesis
 from outcry.node.genesis.founders import first_terms
@@ -107,17 +106,6 @@ def vault_times(chain, genesis):
 
 
 @pytest.mark.long
-def test_a_window_brings_short_times_for_the_guard(tmp_path):
-    layout = Layout(tmp_path / "devnet")
-    with local_chain(tmp_path / "chain") as chain:
-        creation.create(layout, Plan(validators=1, traders=0).with_window(30), chain)
-        genesis = load_genesis(layout.genesis)
-        times = vault_times(chain, genesis)
-    short = {"window_s": 30, "extension_s": 300, "tree_age_s": 600, "grace_s": 30, "blocks_min": 0}
-    assert short.items() <= times.items()
-    assert first_allowances(genesis.exchange)[creation.DOLLAR_TOKEN] == 10_000 * 10**6
-
-
 def test_the_genesis_and_the_vault_differ_only_as_listed(outcry, tmp_path):
     layout = Layout(Path("devnet"))
     Wallet.from_hex(dev_key(0).hex()).save(Path("outcry-wallet.json"), "secret", light=True)

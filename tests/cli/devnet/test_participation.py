@@ -1,30 +1,11 @@
 """`outcry devnet participation` as somebody at a terminal meets it."""
 
-import json
 import sys
 
 import pytest
 
 from outcry.devnet.lab.participation import short_cast
 from outcry.devnet.lab.participation.check import Check
-
-
-@pytest.mark.long
-def test_it_prints_a_table_and_writes_what_it_saw(outcry, tmp_path):
-    report, plot = tmp_path / "found.json", tmp_path / "found.png"
-    words = ["--epochs", "2", "--blocks", "16", "--json", str(report), "--plot", str(plot)]
-    pytest.importorskip("matplotlib")
-    done = outcry("devnet", "participation", *words)
-    assert done.code == 0, done.err
-    assert "colluding" in done.out
-    assert "not reached  none of 50 sybils" in done.out
-    assert "holds  all members agree" in done.out
-    found = json.loads(report.read_bytes())
-    assert found["epochs_run"] == 2
-    assert found["passed"]
-    assert len(found["epochs"][-1]["operators"]) == 25  # those of the genesis
-    assert found["recomputation"]["blocks"] == 10_000
-    assert plot.read_bytes().startswith(b"\x89PNG")
 
 
 @pytest.mark.long

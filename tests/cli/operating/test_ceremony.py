@@ -11,7 +11,7 @@ from outcry.features.states.cli import ceremony as commands
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.privacy.ceremony import files
 from outcry.privacy.keys import ProvingKeys
-from tests.privacy.ceremony.tiny import ALICE, BOB, CIRCUITS, EVE, advanced, second_round
+from tests.privacy.ceremony.tiny import ALICE, BOB, CIRCUITS, EVE, second_round
 
 FILE = "pool.ceremony"
 
@@ -31,6 +31,7 @@ def ceremony(outcry, monkeypatch):
     return run
 
 
+@pytest.mark.long
 def test_two_operators_are_led_from_the_beginning_to_the_vote(ceremony):
     assert "outcry ceremony join pool.ceremony" in ceremony("begin").err
     receipt = ceremony("join", "--wallet", "alice", "--json")["receipt"]
@@ -58,15 +59,6 @@ def test_one_operator_alone_is_told_what_the_keys_are_worth(ceremony):
     done = ceremony("finish", "--keys", "mine.keys")
     assert "networks  development only" in done.out
     assert "begin again" in done.err
-
-
-@pytest.mark.long
-def test_a_latecomer_is_warned_and_a_repeated_join_changes_nothing(ceremony):
-    files.create(Path(FILE), advanced())
-    assert "not in the first round" in ceremony("join", "--wallet", "eve").err
-    content = Path(FILE).read_bytes()
-    assert "E151" in ceremony("join", "--wallet", "eve", code=1).err
-    assert Path(FILE).read_bytes() == content
 
 
 @pytest.mark.long

@@ -25,6 +25,7 @@ from outcry.settlement import dev_key
 from outcry.settlement.evm import local_chain
 from tests.features.states.world import USD, deployed_world
 from tests.privacy.ceremony.tiny import ALICE, BOB, CIRCUITS, EVE
+from tests.sizes import sized
 
 pytestmark = pytest.mark.long
 
@@ -76,11 +77,37 @@ def proves(key, name, claim, secrets):
     return groth16.verify(key.verifying, proof, claim)
 
 
-@pytest.mark.usefixtures("tiny")
-def test_the_result_is_a_folder_of_keys_that_prove(ceremony):
-    keys = finished(ceremony, "11,47")
+def prove_tiny_claims(keys, _folder):
     for key, name in zip(keys.each, ("exit.key", "piece-11.key", "piece-47.key"), strict=True):
         assert proves(key, name, [4, 5, key.size], 3)
+
+
+def prove_a_block_and_an_exit(keys, folder):
+    keep_key(keys.small, FOLDER / "piece-1.key")
+    with local_chain(folder / "chain") as url, deployed_world(url, folder, keys) as world:
+        account = world.open(world.alice, USD, 1_000)
+        order = world.order(world.alice, USD, USD, 10, 10, target=Target.WALLET)
+        world.prove(world.commit([*world.inbox(), world.alice.fill(order, 10, 10)]), is_real=True)
+        ledger = world.history().ledger
+    claim = ExitClaim.of(ledger, account, USD)
+    assert claim.units == 990
+    assert proves(keys.exit, "exit.key", claim, ledger)
+
+
+TINY = pytest.param(tiny_statement, "11,47", prove_tiny_claims, id="tiny")
+REAL = pytest.param(statement_of, "1", prove_a_block_and_an_exit, id="real")
+
+
+@pytest.mark.parametrize(("statements", "sizes", "prove"), sized([TINY], [TINY, REAL]))
+def test_a_ceremony_ends_in_proofs(ceremony, tmp_path, monkeypatch, statements, sizes, prove):
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    monkeypatch.setattr(states, "statement_of", statements)
+    prove(finished(ceremony, sizes), tmp_path)
+
+
+@pytest.mark.usefixtures("tiny")
+def test_the_folder_of_keys_is_verified_against_the_ceremony(ceremony):
+    keys = finished(ceremony, "11,47")
     told = ceremony("verify", "--keys", FOLDER, "--json")
     assert (told["states"], told["networks"]) == ("11,47", "any")
     assert (told["hash"][2:], told["exit"][2:]) == (keys.ceremony.hex(), keys.exit.file.hex())
@@ -173,18 +200,3 @@ def test_deployed_keys_that_only_name_the_ceremony_are_refused(ceremony, monkeyp
     monkeypatch.setattr("outcry.features.states.cli.ceremony._deployed_keys", lambda *_: forged)
     assert "E822" in ceremony("verify", "--contract", "0x" + "11" * 20, code=1).err
     assert not is_verified(forged)
-
-
-@pytest.mark.long
-def test_a_ceremony_for_the_real_statements_ends_in_proofs(ceremony, tmp_path, monkeypatch):
-    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
-    keys = finished(ceremony, "1")
-    keep_key(keys.small, FOLDER / "piece-1.key")
-    with local_chain(tmp_path / "chain") as url, deployed_world(url, tmp_path, keys) as world:
-        account = world.open(world.alice, USD, 1_000)
-        order = world.order(world.alice, USD, USD, 10, 10, target=Target.WALLET)
-        world.prove(world.commit([*world.inbox(), world.alice.fill(order, 10, 10)]), is_real=True)
-        ledger = world.history().ledger
-    claim = ExitClaim.of(ledger, account, USD)
-    assert claim.units == 990
-    assert proves(keys.exit, "exit.key", claim, ledger)

@@ -88,6 +88,7 @@ def no(*_arguments, **_options):
     raise typer.Abort
 
 
+@pytest.mark.long
 def test_an_interrupted_deployment_is_finished_by_the_same_command(outcry, founders, monkeypatch):
     send, sent = Sender.send, []
 

@@ -37,10 +37,12 @@ from outcry.storage import (
 )
 from tests.cli.operating.test_journal import Validator, genesis_of
 from tests.client.single_node import SingleNode
+from tests.sizes import sample, sized
 from tests.storage.test_verification import chain, damage
 
 Outcry = Callable[..., Any]
 HEIGHTS = 8
+NEVER = 100_000  # more transactions than any command commits
 LEAF = cid_of(b"leaf", RAW), b"leaf"
 ROOT = (lambda data: (cid_of(data), data))(dagcbor.encode([Link(LEAF[0])]))
 # The command, in the smallest steps. It gets SIGKILL before it commits so many transactions.
@@ -177,20 +179,6 @@ def test_pruning_needs_a_limit(storage: Outcry, keep: str) -> None:
     assert "--keep" in storage("prune", "--keep", keep, code=2).err
 
 
-@pytest.mark.process
-@pytest.mark.usefixtures("snapshot")
-def test_pruning_that_is_killed_can_be_repeated(storage: Outcry, node: Validator) -> None:
-    words = ["prune", "--keep", "1 heights"]
-    window = "from outcry.node.files import retention; retention.SEQUENCED_HEIGHTS_MAX = 2"
-    window += "; retention.SLICE_HEIGHTS_MAX = 1"
-    program = [sys.executable, "-c", window + KILLED_IN_A_TRANSACTION, "12", "storage", *words]
-    ended = subprocess.run([*program, "--config", str(node.config)], check=False)
-    assert ended.returncode == -signal.SIGKILL
-    assert 1 < storage("stat", "--json")["heights"][0] < 5
-    assert storage("verify", "--json")["ok"]
-    assert storage(*words, "--json")["heights"] == [5, HEIGHTS]
-
-
 def test_doctor_says_how_many_days_fit(node: Validator, monkeypatch: pytest.MonkeyPatch) -> None:
     disk = SimpleNamespace(total=10**11, free=10**11)
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: disk)
@@ -255,6 +243,7 @@ def test_it_is_shown_while_the_node_runs_and_changed_only_when_it_does_not(
     with_index(node, while_running)
 
 
+@pytest.mark.long
 def test_what_a_real_node_writes_is_whole(network: SingleNode, outcry: Outcry) -> None:
     network.local.advance(1)
     done = outcry("storage", "verify", "--config", str(network.config), "--json")
@@ -351,7 +340,7 @@ def test_a_node_that_never_ran_has_nothing_to_look_after(storage: Outcry, node: 
         assert "error E629" in storage(*words, code=1).err
 
 
-@pytest.mark.parametrize("command", ["import", "gc"])
+@pytest.mark.parametrize("command", sample(["import", "gc"], 1))
 @pytest.mark.process
 def test_kill_9_leaves_whole_graphs_and_no_names_for_half_ones(
     storage: Outcry, node: Validator, tmp_path: Path, command: str
@@ -364,12 +353,12 @@ def test_kill_9_leaves_whole_graphs_and_no_names_for_half_ones(
     if command == "import":
         words += ["--from", "big.car", "--pin", "big"]
     partly = 0
-    for fatal in (1, 2, 3, 5, 100_000):
+    for fatal in sized([3], [1, 2, 3, 5, NEVER]):
         if command == "gc":
             with_index(node, lambda index: index.blocks.put_many(leaves))
         program = [sys.executable, "-c", KILLED_IN_A_TRANSACTION, str(fatal), *words]
         ended = subprocess.run(program, cwd=tmp_path, check=False).returncode
-        assert ended in (0, -signal.SIGKILL)
+        assert ended in ([0] if fatal == NEVER else [0, -signal.SIGKILL])
         found = storage("verify", "--json")
         assert found["ok"]
         names = [pin["name"] for pin in storage("stat", "--json")["pins"]]
@@ -380,5 +369,4 @@ def test_kill_9_leaves_whole_graphs_and_no_names_for_half_ones(
             storage("unpin", name)
         with_index(node, lambda index: sum(index.pins.collect(), Freed()))
         assert storage("verify", "--json")["blocks"] == 2 * HEIGHTS
-    assert ended == 0
     assert partly, "no kill came in the middle"

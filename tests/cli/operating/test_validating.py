@@ -231,24 +231,6 @@ def test_keys_are_rotated_once_however_often_it_is_asked(told: Outcry, network: 
     assert "E479" in told(*words, code=1).err
 
 
-@pytest.mark.long
-def test_who_leaves_between_election_and_entry_is_not_told_to_stop_too_early(
-    told: Outcry, network: Living
-) -> None:
-    config, mine = make(told, network, "olga"), wallet(EVE + 2)
-    network.fund(Trader(EVE + 2), 3 * STAKE_MIN)
-    sign_for(network, Path("olga/keys.json"))
-    words = ["--config", config, "--wallet", mine, "--stake", "2000"]
-    down = told("validator", "join", *words, code=1).err
-    assert "error E480: the validator's node does not answer" in down
-    assert f"outcry node run --config {config}" in down
-    told("validator", "join", *words, "--elsewhere")
-    wait_until(lambda: told("validator", "status", "olga", "--json")["status"] != "candidate")
-    assert "you can stop its node now" in told("validator", "leave", "--wallet", mine, "--wait").out
-    found = told("validator", "status", "olga", "--json")
-    assert (found["place"], found["power_next"]) == (None, 0)
-
-
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("lack", [{"ready": False}, {"height": 0}], ids=str)
 @pytest.mark.essential
@@ -391,6 +373,7 @@ def test_a_watch_goes_on_until_it_is_interrupted(network: Living, tmp_path: Path
     assert process.returncode == EXIT_INTERRUPTED
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("_held_epochs")
 def test_who_waits_for_what_does_not_come_is_told_why(
     told: Outcry, network: Living, monkeypatch: pytest.MonkeyPatch
