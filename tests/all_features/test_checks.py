@@ -138,6 +138,7 @@ MISTAKES = [  # the topic of the histories, the mistake, and the beginning of it
 ]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("topic", "plant", "expected"), MISTAKES, ids=[m[2] for m in MISTAKES])
 def test_a_mistake_is_found_by_its_check(topic, plant, expected):
     seeds = range(TOPICS.index(topic), 10 * len(TOPICS), len(TOPICS))

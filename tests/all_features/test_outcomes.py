@@ -23,6 +23,7 @@ from tests.all_features.profit import outcomes
 from tests.all_features.profit.test_profit import beginning, first_finding
 from tests.all_features.scenario import seeds_of
 from tests.all_features.test_checks import changed
+from tests.sizes import sized
 
 pytestmark = pytest.mark.long
 
@@ -71,7 +72,7 @@ MISTAKES = {  # by their findings
 }
 
 
-@pytest.mark.parametrize("expected", MISTAKES)
+@pytest.mark.parametrize("expected", sized(list(MISTAKES)[:3], MISTAKES))
 def test_a_mistake_in_the_rules_is_found(expected):
     findings = filter(None, (run_history(seed, MISTAKES[expected]).finding for seed in seeds()))
     assert re.search(expected, next(findings).line)

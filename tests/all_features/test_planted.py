@@ -42,13 +42,16 @@ def has_floods(scenario):
 FAULTS = [  # the mistake, the scenarios in which it can show, and its finding
     (planted.negative_child, has_parent_orders, r"cannot trade -|Expected `int` >= 0"),
     (planted.exit_in_closed_market, lists_markets_with_bands, r"UnknownMarket.* cut_to_free"),
+    (planted.parents_never_due, has_parent_orders, r"rest: "),
     (planted.endless_market_end, has_crashes, r"Endless.* > _end"),
     (planted.idle_orders_counted, has_floods, r"proportion: "),
-    (planted.parents_never_due, has_parent_orders, r"rest: "),
 ]
 
 
-@pytest.mark.parametrize(("plant", "fits", "expected"), FAULTS, ids=[f[0].__name__ for f in FAULTS])
+@pytest.mark.parametrize(
+    ("plant", "fits", "expected"),
+    [pytest.param(*fault, id=fault[0].__name__) for fault in sized(FAULTS[:3], FAULTS)],
+)
 @pytest.mark.long
 def test_a_planted_fault_is_found(plant, fits, expected):
     """The histories are those of every search; to save time, others are left out."""

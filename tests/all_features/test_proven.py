@@ -86,12 +86,12 @@ UNPROVABLE = {  # by the circuit's guards; the last two take several histories
 }
 
 
-@pytest.mark.parametrize("expected", MISTAKES)
+@pytest.mark.parametrize("expected", sized(["other balances than its events"], MISTAKES))
 def test_a_mistake_in_following_the_chain_is_found(expected):
     assert re.search(expected, first_finding(MISTAKES[expected]).sentence)
 
 
-@pytest.mark.parametrize("guard", UNPROVABLE)
+@pytest.mark.parametrize("guard", sized(["a forced withdrawal takes all"], UNPROVABLE))
 def test_the_restated_circuit_and_the_real_one_refuse_the_same_block(guard):
     restated = first_finding(UNPROVABLE[guard])
     real = run_history(restated.seed, UNPROVABLE[guard], CircuitBlocks).finding

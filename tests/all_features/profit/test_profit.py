@@ -79,6 +79,10 @@ TRICKS = {  # the mistake that lets each pay, and its finding
 }
 
 
+SLOW_TRICKS = strategies.walk_thin_pool, strategies.repeat_refused_exit
+QUICK_TRICKS = [one for one in TRICKS if one not in SLOW_TRICKS]
+
+
 def beginning(seed, plant=nullcontext):
     with started(ProfitHistory, profit_scenario(seed), plant) as history:
         return history.run(STRATEGY_BLOCKS)
@@ -96,7 +100,7 @@ def first_finding(strategy, plant, expected):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("strategy", TRICKS)
+@pytest.mark.parametrize("strategy", sized(QUICK_TRICKS, TRICKS))
 @pytest.mark.essential
 def test_a_trick_pays_only_without_the_rule_that_stops_it(strategy):
     finding = beginning(first_finding(strategy, *TRICKS[strategy]).seed).finding
@@ -112,7 +116,7 @@ def test_no_other_strategy_pays(strategy):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", sorted({*range(sized(0, 200)), *RARE_SEEDS}))
+@pytest.mark.parametrize("seed", sized(RARE_SEEDS[:1], sorted({*range(200), *RARE_SEEDS})))
 def test_nothing_is_found_in_a_whole_history(seed):
     finding = run_for_profit(seed).finding
     assert finding is None, finding.line
