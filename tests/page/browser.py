@@ -59,9 +59,15 @@ def falsify(page, path, change):
     page.route(lambda url: url.partition("?")[0].endswith(path), answer)
 
 
+def fits(page):
+    """Whether the view is no wider than the screen."""
+    return page.locator("main").evaluate("main => main.scrollWidth <= main.clientWidth")
+
+
 def serious_faults(page):
     """What axe-core finds serious or critical in the page as it is now, a line each."""
-    page.evaluate(AXE.read_text())
+    if not page.evaluate("'axe' in window"):
+        page.evaluate(AXE.read_text())
     return [
         f"{fault['id']}: {place['html'][:200]}: {place['failureSummary']}"
         for fault in page.evaluate("axe.run({resultTypes: ['violations']})")["violations"]

@@ -16,7 +16,6 @@ import pytest
 from playwright.sync_api import expect
 
 from outcry.devnet.cluster import Cluster
-from outcry.devnet.markets import read_markets
 from outcry.devnet.plan import Plan
 from outcry.testing import local_node
 from tests.page.browser import DESKTOP, NO_CHROMIUM, WAIT_MS, chromium, open_browser, served
@@ -26,7 +25,6 @@ IDLE_MS = 500
 WITHOUT_PREFETCH = """addEventListener("DOMContentLoaded", () => {
   for (const list of document.querySelectorAll("meta[name=later]")) list.remove();
 })"""
-HALTING = "ALERT-USD:band=10%,halt=600000"
 
 expect.set_options(timeout=WAIT_MS)
 
@@ -51,7 +49,7 @@ def _little_work_in_the_background(tmp_path_factory):
 def validators(tmp_path_factory):
     """Four validators and their chain, shared by the files that need them; leave them running."""
     with Cluster(tmp_path_factory.mktemp("cluster") / "the state") as made:
-        made.up(Plan(validators=4, traders=0, markets=read_markets([HALTING])))
+        made.up(Plan(validators=4, traders=0))
         yield made
 
 
@@ -65,7 +63,7 @@ def cluster(request, tmp_path_factory):
         yield request.getfixturevalue("validators")
     else:
         folder = tmp_path_factory.mktemp("network")
-        with local_node(folder, markets=[HALTING], vault=True, realtime=True):
+        with local_node(folder, vault=True, realtime=True):
             yield Cluster(folder)
 
 

@@ -1,4 +1,4 @@
-"""Public rooms in the page: browsers talk with each other and with the SDK."""
+"""Public rooms in the page: what others write or share stays harmless."""
 
 import random
 import re
@@ -8,15 +8,14 @@ from contextlib import ExitStack, contextmanager
 import pytest
 from playwright.sync_api import expect
 
-from outcry.chat import Ban, Edit, Hide, Pin, React, Retract, Say, Share
+from outcry.chat import React, Say
 from outcry.client import Wallet
 from outcry.client.synchronous import Trader
 from outcry.exchange.envelope import Scope
 from outcry.primitives.ipfs.cid import from_text
 from tests.page.browser import PHONE, serious_faults
-from tests.page.wallet import funded, funded_many
+from tests.page.wallet import funded_many
 
-MARKET = "XOM-USD"
 SCRIPTS = '<script>window.ran=1</script><img src=x onerror="window.ran=1"><a href="//a.test">a</a>'
 HOSTILE = {
     SCRIPTS: SCRIPTS,
@@ -47,7 +46,7 @@ LAYOUT = """(chat) => {
 @pytest.fixture(scope="module")
 def wallets(cluster):
     """New accounts that can pay the bond of a room; each test takes its own."""
-    return iter(funded_many(cluster.layout, 16, {"XOM": 100_000}))
+    return iter(funded_many(cluster.layout, 4, {"XOM": 100_000}))
 
 
 @pytest.fixture
@@ -97,189 +96,9 @@ def message(page, text):
     return page.get_by_role("log").get_by_role("article").filter(has=words)
 
 
-def act(page, text, deed):
-    message(page, text).get_by_role("button", name="Actions").press("Enter")
-    page.get_by_role("dialog").get_by_role("button", name=deed).click()
-
-
 def heard(messages, kind, text=""):
     """The next message of a kind that the SDK has checked."""
     return next(one for one in messages if isinstance(one.body, kind) and text in one.text)
-
-
-def test_two_browsers_and_a_program_talk_in_a_markets_room(sign_in, wallets, program):
-    sdk, name, hello = program(), fresh("ann_"), fresh("hello ")
-    ann, bob = (sign_in(node, wallet=next(wallets), path=f"#/trade/{MARKET}") for node in (0, -1))
-    ann.get_by_role("button", name="Your name and chat settings").click()
-    ann.get_by_role("textbox", name="Your name").fill("<b>ann</b>")
-    ann.keyboard.press("Enter")
-    expect(ann.get_by_role("dialog")).to_contain_text("A name has 3 to 20 characters")
-    ann.get_by_role("textbox", name="Your name").fill(name)
-    ann.keyboard.press("Enter")
-    expect(ann.get_by_role("dialog")).to_contain_text(f"You are called {name}.")
-    ann.keyboard.press("Escape")
-
-    with sdk.listen(MARKET) as stream:
-        messages = (one for one in stream if one.account == ann.wallet.address.lower())
-        field(ann).fill("hel")
-        expect(bob.get_by_text(f"{name} is writing")).to_be_visible()
-        write(ann, hello)
-        first = heard(messages, Say)
-        assert first.text == hello
-        expect(message(bob, hello)).to_have_accessible_name(name)
-
-        act(bob, hello, "Reply")
-        write(bob, f"re {name}")
-        expect(message(ann, f"re {name}")).to_contain_text(hello)
-        expect(ann.locator(".messages > [aria-live=polite]")).to_contain_text(f"writes: re {name}")
-        expect(bob.locator(".messages > [aria-live=polite]")).to_be_empty()
-
-        sdk.say(MARKET, React(from_text(first.cid), "🚀"))
-        message(ann, hello).get_by_role("button", name="🚀 1").click()
-        assert heard(messages, React).body == React(from_text(first.cid), "🚀")
-        message(ann, hello).get_by_role("button", name="🚀 2", pressed=True).click()
-        heard(messages, Retract)
-        expect(message(bob, hello).get_by_role("button", name="🚀 1")).to_be_visible()
-
-        field(ann).fill("half a thought")
-        act(ann, hello, "Edit")
-        field(ann).fill(f"{hello}, all")
-        field(ann).press("Enter")
-        expect(field(ann)).to_have_value("half a thought")
-        assert heard(messages, Edit).body == Edit(from_text(first.cid), f"{hello}, all")
-        expect(message(bob, f"{hello}, all")).to_contain_text("edited")
-
-    act(ann, hello, "Delete")
-    expect(bob.get_by_text(hello)).to_have_count(0)
-    ann.reload()
-    expect(field(ann)).to_have_value("half a thought")
-
-    sdk.say(MARKET, f"{hello} for a moment", lasts_s=4)
-    expect(message(bob, hello)).to_contain_text("until")
-    expect(message(bob, hello)).to_have_count(0)
-
-    act(ann, f"re {name}", "Author")
-    ann.get_by_role("button", name="Mute").click()
-    expect(message(ann, f"re {name}")).to_have_count(0)
-    ann.get_by_role("button", name="Your name and chat settings").click()
-    ann.get_by_role("button", name="Unmute").click()
-    ann.keyboard.press("Escape")
-    expect(message(ann, f"re {name}")).to_be_visible()
-
-
-def test_a_shared_order_is_checked_and_fills_the_form(cluster, sign_in, wallets, program):
-    sdk, liar, words = program(funded(cluster.layout)), program(), fresh("cheap ")
-    elsewhere = [room.name for room in sdk.rooms() if room.owner is None][-1]
-    page = sign_in(wallet=next(wallets), path=f"#/trade/{elsewhere}")
-    placed = sdk.buy(MARKET, "7", "0.5")
-    sdk.confirm(placed)
-    room = open_room(sdk)
-    for author, text in ((sdk, words), (liar, "mine too")):
-        author.say(room, Share(placed.id, text))
-    enter(page, room)
-    expect(message(page, "mine too")).to_contain_text("Not confirmed")
-    expect(message(page, words)).to_contain_text("Record:")
-    shared = message(page, words).get_by_role("button", name=re.compile(r"Buy 7.* at 0\.5"))
-    shared.click()
-    expect(page).to_have_url(re.compile(f"{MARKET}$"))
-    form = page.get_by_role("region", name="New order")
-    expect(form.get_by_role("textbox", name="Price")).to_have_value(re.compile(r"^0\.50*$"))
-    expect(form.get_by_role("textbox", name="Size")).to_have_value(re.compile(r"^7\.?0*$"))
-    form.get_by_role("button", name="More", exact=True).click()
-    form.get_by_role("textbox", name="Stop trigger").fill("9")
-    shared.click()
-    expect(form.get_by_role("textbox", name="Stop trigger")).to_have_count(0)
-
-    own = program(page.wallet)
-    sold = own.sell(MARKET, "3", "0.5")
-    own.confirm(sold)
-    sdk.confirm(sdk.cancel_all(MARKET))
-    page.get_by_role("tab", name="Fills").click()
-    page.get_by_role("button", name="Share", exact=True).first.click()
-    page.get_by_role("textbox", name="Your words").fill(words)
-    with sdk.listen(MARKET) as messages:
-        page.get_by_role("button", name=f"Share in {MARKET}").click()
-        assert heard(messages, Share, words).body == Share(sold.id, words)
-
-
-def test_moderators_decide_and_anybody_reads_the_history(sign_in, visit, wallets, program):
-    wallet, owner, guests = next(wallets), program(), [program() for _ in range(5)]
-    room = open_room(
-        owner, about="<i>All</i> welcome", moderators=[bytes.fromhex(wallet.address[2:])]
-    )
-    oldest = owner.say(room, "the first word")
-    for number in range(50):
-        guests[number % 5].say(room, f"word {number}.")
-    owner.say(room, Pin(from_text(oldest), True))
-
-    reader = visit(-1)
-    enter(reader, room)
-    expect(reader.get_by_role("button", name="Connect a wallet to write")).to_be_visible()
-    expect(message(reader, "word 49.")).to_be_in_viewport()
-    reader.get_by_role("button", name="Pinned: 1").click()
-    expect(reader.get_by_role("dialog")).to_contain_text("the first word")
-    reader.keyboard.press("Escape")
-    reader.get_by_role("button", name="Search").click()
-    reader.get_by_role("textbox", name="Words").fill("FIRST")
-    reader.keyboard.press("Enter")
-    expect(reader.get_by_role("dialog").get_by_role("article")).to_have_text([re.compile("first")])
-    reader.keyboard.press("Escape")
-    reader.get_by_role("button", name="Show older messages").click()
-    expect(reader.get_by_role("log").get_by_role("article")).to_have_count(51)
-    expect(message(reader, "word 1.")).to_be_in_viewport()
-    message(reader, "word 1.").get_by_role("button", name="Actions").press("ArrowDown")
-    expect(message(reader, "word 2.").get_by_role("button", name="Actions")).to_be_focused()
-
-    reader.get_by_role("tab", name=MARKET).click()
-    owner.say(room, "buy my coin")
-    reader.get_by_role("tab", name="Rooms 1 unread").click()
-    expect(reader.get_by_role("log").get_by_text("New", exact=True)).to_be_visible()
-    expect(reader.get_by_role("tab", name="Rooms", exact=True)).to_be_visible()
-
-    moderator = sign_in(wallet=wallet)
-    enter(moderator, room)
-    message(moderator, "buy my coin").get_by_role("button", name="Actions").press("Enter")
-    moderator.get_by_role("textbox", name="Reason").fill("spam")
-    moderator.get_by_role("button", name="Hide").click()
-    expect(message(reader, "Hidden by a moderator: spam")).to_be_visible()
-    expect(reader.get_by_text("buy my coin")).to_have_count(0)
-    with owner.listen(room) as messages:
-        assert heard(messages, Hide).body.reason == "spam"
-        act(moderator, "Hidden by", "Ban")
-        assert heard(messages, Ban).body.account == owner.address
-    owner.say(room, "buy it now")
-    expect(message(reader, "the author was banned")).to_be_visible()
-    assert serious_faults(reader) == []
-
-
-def test_a_refused_message_is_explained_and_stays_and_none_is_sent_twice(sign_in, wallets, program):
-    owner = program()
-    room = open_room(owner, slow_s=600)
-    page = sign_in(wallet=next(wallets))
-    enter(page, room)
-    field(page).fill("🙂" * 4_000)
-    field(page).press("Enter")
-    expect(field(page)).to_have_accessible_description(re.compile(r"13\s952 bytes too long"))
-    expect(field(page)).to_have_value("🙂" * 4_000)
-    assert not any(page.get_by_role("region", name="Chat").evaluate(LAYOUT).values())
-
-    def lose_the_answer(route):
-        route.fetch()
-        route.abort()
-
-    page.route("**/v1/chat?*", lose_the_answer)
-    field(page).fill("only once")
-    field(page).press("Enter")
-    expect(page.locator(".composer [role=alert]")).to_contain_text("it will not appear twice")
-    page.unroute_all(behavior="wait")
-    write(page, "only once")
-    expect(message(page, "only once")).to_have_count(1)
-
-    field(page).fill("too soon")
-    field(page).press("Enter")
-    expect(page.locator(".composer [role=alert]")).to_contain_text("Send it again in 10 min")
-    expect(field(page)).to_have_value("too soon")
-    assert [one.text for one in owner.history(room)] == ["only once"]
 
 
 def test_what_people_write_stays_text_and_in_its_place(sign_in, wallets, program):

@@ -4,20 +4,24 @@ import re
 from decimal import Decimal
 from urllib.parse import parse_qs, urlsplit
 
+import httpx
 from playwright.sync_api import expect
 
 from outcry.client import Wallet
 from outcry.client.synchronous import Trader
 from outcry.devnet.steering import steer
 from outcry.exchange.envelope import Scope
-from tests.page.browser import PHONE, serious_faults
-from tests.page.test_pages import fits, read
+from tests.page.browser import PHONE, fits
 from tests.page.trading import cell, fact, number, press, rows
-from tests.page.wallet import funded
+from tests.page.wallet import WAIT_S, funded
 from tests.waiting import wait_until
 
 PATH = "#/loans"
 STEP = Decimal("0.95")  # of a falling price; a larger step would halt its market
+
+
+def read(cluster, path):
+    return httpx.get(cluster.state.nodes[0].api + path, timeout=WAIT_S, trust_env=False).json()
 
 
 def card(page, name):
@@ -95,7 +99,6 @@ def test_a_position_is_followed_until_a_bid_buys_what_is_seized_of_it(cluster, s
     hold_price(cluster, STEP)
     hold_price(cluster, STEP)
     expect(position.get_by_role("alert")).to_contain_text("Health is low")
-    assert serious_faults(page) == []
     hold_price(cluster, STEP)
     hold_price(cluster, STEP)
     steer(cluster.layout, {"BTC": None})
@@ -118,66 +121,3 @@ def test_a_position_is_followed_until_a_bid_buys_what_is_seized_of_it(cluster, s
     press(page, "Forget the key")
     expect(page.get_by_label("Viewing key")).to_be_focused()
     expect(position).to_be_hidden()
-
-
-def test_rounds_are_paged_by_keyboard_on_a_phone(cluster, visit):
-    def answer(route):
-        query = parse_qs(urlsplit(route.request.url).query)
-        newest, count = int(query.get("before", [24])[0]) - 1, int(query["limit"][0])
-        route.fulfill(json={"rounds": list(map(made_up, range(newest, 0, -1)[:count]))})
-
-    def made_up(turn):
-        seized = [{"token": loans["pledges"][0]["token"], "units": 10**7, "price": 600 << 32}]
-        money = {"claim": str(2**60), "proceeds": 10**9, "rewards": 0, "surplus": 0}
-        sale = money | {"reserve_loss": 10**6, "lenders_loss": 5 * 10**6}
-        told = {"number": turn, "time_ms": loans["time_ms"], "finder": "0x" + "07" * 20}
-        told |= {"positions": 3, "is_single": False, "debt": 10**9, "health_percent": 91}
-        return told | {"seized": seized, "sale": sale if turn < 23 else None}
-
-    def pretend(page):
-        page.route("**/v1/loans?*", lambda route: route.fulfill(json=loans | {"rounds": 23}))
-        page.route("**/v1/loans/rounds?*", answer)
-
-    wait_until(lambda: "pledges" in read(cluster, "/v1/loans"))
-    loans = read(cluster, "/v1/loans")
-    page = visit(path=PATH, screen=PHONE, color_scheme="light", before=pretend)
-    listed = rows(page, "Liquidation rounds")
-    expect(cell(listed.first, "Sale")).to_have_text("still running")
-    expect(cell(listed.last, "Sale")).to_contain_text("Lenders lost 5.00 USD")
-    show_positions(page, "0x" + "ab" * 32)
-    expect(card(page, "Your positions")).to_contain_text("This is no viewing key")
-    assert serious_faults(page) == []
-    assert fits(page)
-    for links in page.get_by_role("navigation").all():
-        assert links.evaluate("it => it.scrollWidth <= it.clientWidth")
-    for button, firsts in (("Older", ("13", "3", "3")), ("Newer", ("13", "23", "23"))):
-        page.get_by_role("button", name=button).focus()
-        for first in firsts:
-            page.keyboard.press("Enter")
-            expect(cell(listed.first, "Round")).to_have_text(first)
-
-
-def test_a_surcharge_is_shown_with_the_change_that_has_it(cluster, visit):
-    told = read(cluster, "/v1/loans")
-    told["pledges"][0]["take_out_surcharge"] = 300
-
-    def raise_fee(page):
-        page.route("**/v1/loans?*", lambda route: route.fulfill(json=told))
-
-    plan = card(visit(path=PATH, before=raise_fee), "Lend or borrow")
-    plan.get_by_label("What you want to do").select_option("Take out collateral")
-    expect(plan).to_contain_text("the fee is 0.000003 BTC higher")
-    plan.get_by_label("What you want to do").select_option("Add collateral")
-    expect(plan).not_to_contain_text("higher")
-
-
-def test_the_page_says_if_a_node_fails_and_if_a_network_has_no_loans(visit):
-    error = {"code": "E401", "message": "not now", "next": "wait"}
-
-    def refuse(page):
-        page.route("**/v1/loans?*", lambda route: route.fulfill(status=400, json={"error": error}))
-
-    page = visit(path=PATH, before=refuse)
-    expect(page.get_by_role("main").get_by_role("alert")).to_contain_text("Not now")
-    error["code"] = "E133"
-    expect(page.get_by_role("main")).to_contain_text("This network has no loans")

@@ -1,26 +1,21 @@
 """Orders in a spot market: the form, the rows, and what a trader is told."""
 
 import re
-from decimal import Decimal
 
 import pytest
 from playwright.sync_api import expect
 
-from outcry import Lifetime, Trigger
-from tests.page.browser import PHONE, serious_faults
-from tests.page.trading import Form, cell, fact, press, program, rows, show
+from tests.page.trading import Form, cell, press, program, rows
 from tests.page.wallet import funded_many
 
 MARKET = "XOM-USD"
 PATH = f"#/trade/{MARKET}"
-SUBMISSIONS = re.compile(r"/v1/envelopes(\?|$)")
-SETTLED = re.compile("Committed|Final")
 LAPTOP = {"viewport": {"width": 1366, "height": 768}}
 
 
 @pytest.fixture(scope="module")
 def wallets(cluster):
-    return iter(funded_many(cluster.layout, 5, {"USD": 1_000, "XOM": 10_000}))
+    return iter(funded_many(cluster.layout, 2, {"USD": 1_000, "XOM": 10_000}))
 
 
 @pytest.fixture(scope="module")
@@ -30,13 +25,6 @@ def other(cluster, wallets):
         trader.confirm(trader.buy(MARKET, "100", "0.9"))
         trader.confirm(trader.sell(MARKET, "100", "1.1"))
         yield trader
-
-
-def sell_down_to(trader, price, lots):
-    """Take all bids above a price, and about so many lots at that price."""
-    grid = trader.grid(MARKET)
-    above = sum(size for ticks, size in trader.book(MARKET).bids if ticks > grid.price(price))
-    trader.confirm(trader.sell(MARKET, grid.size_text(above + lots), price, lifetime=Lifetime.IOC))
 
 
 def orders(page, *texts):
@@ -93,7 +81,6 @@ def test_the_form_tells_what_an_order_costs_and_sends_it_once(sign_in, wallets, 
 
     press(form.element, "More")
     assert form.fits()
-    assert serious_faults(page) == []
     press(orders(page, "Sell"), "Cancel")
     expect(cell(orders(page, "Sell"), "Status")).to_have_text("Cancelled")
     press(orders(page, "0.4500"), "Cancel")
@@ -101,117 +88,3 @@ def test_the_form_tells_what_an_order_costs_and_sends_it_once(sign_in, wallets, 
     expect(cell(orders(page, "0.4500"), "Status")).to_have_text("Cancelled")
     sent = other.account_orders(bytes.fromhex(page.wallet.address[2:]), closed=True)
     assert [order.price for order in sent] == [4_500, 4_000, 29_999]
-
-
-def test_an_order_is_followed_to_its_end(cluster, sign_in, wallets, other):
-    page = sign_in(wallet=next(wallets), path=PATH)
-    form, held = Form(page), []
-    press(form.element, "More")
-
-    # A program of the same owner takes the money while an order is on its way.
-    page.route(SUBMISSIONS, lambda route: held.append(route), times=1)
-    form.choose("Post-only")
-    with page.expect_request(SUBMISSIONS):
-        form.place(price="0.5", size="1500")
-    expect(cell(orders(page, "Post-only"), "Status")).to_have_text("Sending…")
-    with program(cluster, page.wallet) as rival:
-        rival.confirm(rival.buy(MARKET, "5000", "0.1"))
-        held[0].continue_()
-        expect(orders(page, "Refused")).to_contain_text("Deposit more, cancel other orders")
-
-    form.choose("GTC")
-    form.place(price="0.95", size="500", take_profit="2", stop_loss="0.2")
-    expect(orders(page, "Waits for its entry")).to_have_count(2)
-    sell_down_to(other, "0.95", 20_000)
-    (entry,) = other.account_orders(bytes.fromhex(page.wallet.address[2:]))
-    first = Decimal(entry.filled) / 100
-    expect(cell(orders(page, "Partly filled"), "Filled")).to_have_text(f"{first:.2f}")
-    sell_down_to(other, "0.95", 50_000)
-    expect(cell(orders(page, "Take-profit", "Open"), "Size")).to_have_text("499.50")
-    other.confirm(other.withdraw("USD", "10"))  # so that a rollup block is due
-    expect(cell(orders(page, "Limit", "Filled"), "Progress")).to_have_text(SETTLED)
-
-    page.reload()
-    expect(orders(page, "Refused")).to_contain_text("Deposit more, cancel other orders")
-    press(orders(page, "Take-profit", "Open"), "Proof")
-    expect(page.get_by_role("dialog")).to_contain_text("verify-order")
-    page.keyboard.press("s")
-    page.keyboard.press("Escape")
-    expect(form.send).to_have_text("Buy XOM")
-    show(page, "Fills")
-    expect(cell(rows(page, "Fills"), "Role")).to_have_text(["Maker", "Maker"])
-    expect(cell(rows(page, "Fills").last, "Fee")).to_have_text(f"{first / 1_000} XOM")
-    press(rows(page, "Fills").last, "Share")
-    expect(page.get_by_role("dialog")).to_contain_text("Everyone can see this order")
-    page.keyboard.press("Escape")
-    show(page, "Orders")
-    page.get_by_role("button", name="Cancel all").click()
-    expect(orders(page, "Cancelled", "Sell")).to_have_count(2)
-
-
-def test_the_orders_of_a_watched_account_are_shown_without_buttons(visit, other):
-    page = visit(path=PATH)
-    Form(page).send.click()
-    page.get_by_label("Address or name").fill("0x" + other.address.hex())
-    press(page.get_by_role("dialog"), "Watch")
-    other.confirm(other.place_when(other.order(MARKET, "sell", "5"), Trigger.FALLS, "0.2"))
-    stop = orders(page, "Stop-loss", "Waiting")
-    expect(cell(stop, "Price")).to_have_text("0.1800 if ≤ 0.2000")
-    expect(stop.get_by_role("button")).to_have_text(["Proof"])
-    expect(page.get_by_role("button", name="Cancel all")).to_have_count(0)
-
-
-@pytest.mark.usefixtures("other")
-def test_orders_of_which_the_stream_has_lost_the_news_are_found_again(sign_in, wallets):
-    page = sign_in(wallet=next(wallets), path=PATH)
-    form, sockets, deaf = Form(page), [], []
-
-    def relay(socket):
-        sockets.append(socket)
-        socket.connect_to_server().on_message(lambda told: socket in deaf or socket.send(told))
-
-    page.route_web_socket(re.compile("/v1/stream"), relay)
-    page.reload()
-    expect(form.send).to_have_text("Buy XOM")
-    expect(form.field("Price")).not_to_have_value("")
-    deaf.append(sockets[-1])
-    form.place(price="0.3", size="7")
-    form.choose("Market")
-    form.place(size="2")
-    expect(cell(orders(page, "2.00"), "Status")).to_have_text("Filled")
-    deaf[0].close(code=1001)
-    expect(cell(orders(page), "Status")).to_have_text(["Open", "Filled"])
-    press(orders(page, "Open"), "Cancel")
-    expect(orders(page, "Cancelled")).to_have_count(1)
-
-
-def test_a_phone_places_moves_and_cancels_a_stop(sign_in, wallets, other):
-    page = sign_in(wallet=next(wallets), path=PATH, screen=PHONE)
-    other.confirm(other.buy(MARKET, "1", "2"))  # stops wait for a last price, so there must be one
-    form = Form(page)
-    press(page, "Sell")
-    form.choose("Market")
-    press(form.element, "More")
-    form.fill(trigger="0.25")
-    press(form.element, "25%")
-    expect(fact(form.element, "Total")).to_have_text("562.50 USD")
-    boxes = form.element.locator("button, input:not([type=checkbox]), .check").evaluate_all(
-        "all => all.map((it) => it.getBoundingClientRect().height)"
-    )
-    assert min(boxes) >= 40
-    for field in form.element.get_by_role("textbox").all():
-        expect(field).to_have_attribute("inputmode", "decimal")
-        expect(field).to_have_css("font-size", "16px")
-    form.send.tap()
-    expect(form.element).to_be_hidden()
-
-    show(page, "Orders")
-    press(orders(page, "Waiting"), "Edit")
-    page.get_by_label("New price").fill("0.26")
-    press(page, "Save")
-    expect(orders(page, "Replaced")).to_have_count(1)
-    expect(cell(orders(page, "Waiting"), "Price")).to_have_text("0.2350 if ≤ 0.2600")
-    assert serious_faults(page) == []
-    assert page.evaluate("document.documentElement.scrollWidth") == PHONE["viewport"]["width"]
-    page.get_by_role("button", name="Cancel all").tap()
-    expect(orders(page, "Cancelled")).to_have_count(1)

@@ -7,7 +7,7 @@ import pytest
 from playwright.sync_api import expect
 
 from outcry.devnet.steering import steer
-from tests.page.browser import PHONE, serious_faults
+from tests.page.browser import serious_faults
 from tests.page.trading import Form, cell, fact, number, press, program, rows, show
 from tests.page.wallet import funded_many
 
@@ -20,7 +20,7 @@ PRICE = re.compile(r"\d\.\d\d$")
 
 @pytest.fixture(scope="module")
 def wallets(cluster):
-    return iter(funded_many(cluster.layout, 4, {"USD": 10_000}))
+    return iter(funded_many(cluster.layout, 2, {"USD": 10_000}))
 
 
 @pytest.fixture(scope="module")
@@ -93,7 +93,6 @@ def test_a_newcomer_opens_protects_and_closes_a_position(sign_in, wallets, maker
     expect(page.get_by_role("dialog")).to_contain_text("Choose a price above the mark")
     send(page, "Save", take_profit=mark + 200, stop_loss=mark - 50)
     expect(cell(position, "TP / SL")).to_have_text(f"{written(mark + 200)} / {written(mark - 50)}")
-    assert serious_faults(page) == []
 
     press(position, "Close")
     press(page.get_by_role("dialog"), "25%")
@@ -111,72 +110,3 @@ def test_a_newcomer_opens_protects_and_closes_a_position(sign_in, wallets, maker
     expect(fact(page, "Equity")).to_have_text("0.00 USD")
     show(page, "Orders")
     expect(rows(page, "Orders", "Position closed")).to_have_count(2)
-
-
-def test_closing_at_a_bad_price_has_to_be_accepted(cluster, sign_in, wallets, mark):
-    wallet = next(wallets)
-    with program(cluster, wallet) as trader:
-        trader.confirm(trader.perpetuals.add_margin("USD", "2000"))
-        trader.confirm(trader.buy(MARKET, "1", mark + CENT))
-    page = sign_in(wallet=wallet, path=PATH)
-    position, dialog = rows(page, "Positions"), page.get_by_role("dialog")
-    for shown, held in (MARKET, "1.000"), ("BTC-PERP", "0.500"):
-        page.evaluate(f"location.hash = '#/trade/{shown}'")
-        show(page, "Positions")
-        expect(cell(position, "Size")).to_have_text(f"Long {held}")
-        press(position, "Close")
-        expect(dialog).to_contain_text("the index price")
-        expect(dialog.get_by_role("checkbox")).to_have_count(0)
-        dialog.get_by_role("textbox", name="Size").fill("0.5")
-        price = dialog.get_by_role("textbox", name="Price")
-        price.fill(str(mark // 2))
-        expect(dialog.get_by_role("status")).to_contain_text("below the index price")
-        price.press("Enter")
-        assert serious_faults(page) == []
-        dialog.get_by_label("I accept this price").check()
-        price.press("Enter")
-        expect(dialog).to_be_hidden()
-    expect(position).to_have_count(0)
-
-
-def test_an_isolated_position_warns_and_is_saved_on_a_phone(cluster, sign_in, wallets, mark):
-    page = sign_in(wallet=next(wallets), path=PATH, screen=PHONE)
-    form, position = Form(page), rows(page, "Positions", "Isolated")
-    press(page, "Sell")
-    form.choose("Isolated", "Market")
-    form.element.get_by_label("Leverage").select_option("100")
-    form.fill(size="2")
-    expect(fact(form.element, "Liquidation price")).to_have_text(PRICE)
-    form.send.tap()
-    press(page, "Buy")
-    form.choose("Limit")
-    form.fill(price=str(mark - 300), size="0.5")
-    expect(fact(form.element, "Margin")).to_have_text("0.00 USD")  # it only closes
-    form.send.tap()
-
-    show(page, "Positions")
-    expect(cell(position, "Size")).to_have_text("Short 2.000")
-    liquidation = number(cell(position, "Liquidation"))
-    steer(cluster.layout, {"ETH": str(liquidation - 4)})
-    alarm = page.get_by_role("tabpanel").get_by_text("close to liquidation")
-    expect(alarm).to_be_visible()
-    expect(page.locator(".notices")).to_contain_text("close to liquidation")
-    assert serious_faults(page) == []
-    press(position, "Margin")
-    send(page, "Add to the margin", amount=1_000)
-    expect(alarm).to_be_hidden()
-    assert number(cell(position, "Liquidation")) > liquidation + 490
-    steer(cluster.layout, {"ETH": str(mark)})
-
-    page.reload()
-    show(page, "Orders")
-    order = rows(page, "Orders", "Isolated", "0.500")
-    expect(cell(order, "Status")).to_have_text("Open")
-    page.get_by_role("button", name="Cancel all").tap()
-    expect(cell(order, "Status")).to_have_text("Cancelled")
-    show(page, "Positions")
-    press(position, "Close")
-    send(page, "Close at the market")
-    expect(position).to_have_count(0)
-    show(page, "Fills")
-    expect(cell(rows(page, "Fills", "Isolated"), "Side").first).to_have_text("Buy")

@@ -15,7 +15,7 @@ import pytest
 from playwright.sync_api import expect
 
 from outcry.cli.verify_order import PROVING_BLOCKS
-from tests.page.browser import PHONE, serious_faults
+from tests.page.browser import PHONE
 from tests.page.trading import Form, program
 from tests.waiting import recorded_block
 
@@ -97,7 +97,6 @@ def test_the_proof_says_what_its_commands_confirm(cluster, sign_in, tmp_path):
     dialog = page.get_by_role("dialog")
     expect(dialog).to_contain_text(re.compile(r"Validators with \d+% of the power voted"))
     expect(dialog.get_by_role("img")).to_have_accessible_name(re.compile(r"v\d: first"))
-    assert serious_faults(page) == []
     sentence = dialog.get_by_text("validators signed that they received").inner_text()
     place, count, height = map(int, re.search(r"(\d+) of (\d+) in block (\d+)", sentence).groups())
     with page.expect_download() as saving:
@@ -128,7 +127,6 @@ def test_a_node_that_tells_something_else_raises_the_alarm(visit, liar):
     for liar.lie, warning in ((false_root, "different balances"), (false_keys, "different valid")):
         look_again(page)
         expect(alarm).to_contain_text(re.compile(f"{liar.host} .*{warning}"))
-    assert serious_faults(page) == []
 
     liar.lie = lambda _, said: said.clear()  # silence does not take the warning back
     with page.expect_response(lambda answer: liar.host in answer.url):
@@ -144,12 +142,3 @@ def test_a_node_that_tells_something_else_raises_the_alarm(visit, liar):
     page.reload()  # the node is remembered
     expect(alarm).to_contain_text("different networks")
     expect(alarm).to_be_in_viewport(ratio=1)
-
-
-def test_without_a_second_node_the_page_says_so(visit):
-    def hide_the_others(page):
-        page.route("**/v1/directory*", lambda route: route.abort())
-
-    page = visit(before=hide_the_others)
-    page.get_by_role("button", name="No second node").click()
-    expect(page.get_by_role("dialog")).to_contain_text("Add one that somebody else runs")

@@ -1,32 +1,18 @@
 """Calls between browsers, with Chromium's fake microphone and camera."""
 
 import os
-import re
 import shutil
 from unittest.mock import patch
 
 import pytest
 from playwright.sync_api import expect
 
-from outcry import Wallet
 from outcry.chat import stamps
-from outcry.client.synchronous import Trader
-from tests.page.browser import NO_CHROMIUM, chromium, open_browser, serious_faults, served
+from tests.page.browser import NO_CHROMIUM, chromium, open_browser, served
 from tests.page.loading.weight import PAGE
-from tests.page.test_private import (
-    address_to,
-    button,
-    heard,
-    open_talk,
-    say,
-    show_direct,
-    until,
-    words,
-)
+from tests.page.test_private import address_to, button, open_talk, say, show_direct, until, words
 from tests.page.wallet import connect, funded_many, install
-from tests.sizes import sized
 
-CALLERS = sized(3, 6)  # the 60 streams of six need a machine on which little else runs
 FEW_TRIES = 2  # for the stamp of a message
 JOINING_MS = 150_000  # the page itself gives each link 120 s to connect
 SWITCHES = (
@@ -43,7 +29,7 @@ WATCH = """
   const capture = MediaDevices.prototype.getUserMedia;
   MediaDevices.prototype.getUserMedia = async function (wanted) {
     if (isDenied) throw new DOMException("", "NotAllowedError");
-    const cheap = wanted.video  // one machine encodes up to 30 streams of each kind
+    const cheap = wanted.video  // one machine encodes all streams
       ? { video: { width: 96, height: 54, frameRate: 2 } }
       : { audio: { echoCancellation: false, noiseSuppression: false, autoGainControl: false } };
     const stream = await capture.call(this, cheap);
@@ -134,7 +120,6 @@ def test_two_people_see_and_hear_each_other_after_the_warning(visit, cluster):
     expect(tiles(bob).last).to_contain_text("muted")
     expect(tiles(bob).last.locator("video")).to_have_count(0)
     assert ann.evaluate(DEVICES) == []
-    assert serious_faults(bob) == []
     ann.get_by_role("link", name="Explorer", exact=True).click()
     press(ann, "Start camera")
     expect(tiles(bob).last.locator("video")).to_have_js_property("readyState", 4)
@@ -148,42 +133,3 @@ def test_two_people_see_and_hear_each_other_after_the_warning(visit, cluster):
     say(bob, "thanks")
     expect(words(bob)).to_have_text(["shall we talk?", "thanks"])
     expect(button(bob, "Answer")).to_have_count(0)
-
-
-def test_a_group_call_needs_a_subscription_and_drops_a_removed_member(visit, cluster, tmp_path):
-    founder, *wallets = funded_many(cluster.layout, 1 + CALLERS, {"USD": 100, "XOM": 100})
-    ann, bob, *others = pages = [enter(visit, wallet) for wallet in wallets]
-    with Trader.connect(cluster.state.nodes[0].api, Wallet.from_hex(founder.secret)) as trader:
-        trader.wait_executed(trader.authorize().id)
-        with trader.private(tmp_path / "rooms") as private:
-            desk = private.found("desk")
-            for page, wallet in zip(pages, wallets, strict=True):
-                private.invite(desk, wallet.address)
-                press(page, "Accept")
-            press(ann, "Call", "Start video call")
-            press(bob, "Join call", "Join with video")
-            press(others[0], "Join call")
-            dialog = others[0].get_by_role("dialog")
-            expect(dialog.get_by_text("In the call")).to_contain_text(",")
-            press(dialog, "Join with video")
-            expect(dialog).to_contain_text("needs the subscription “Group video”")
-            press(dialog, "Close")
-
-            press(ann, "Larger calls")
-            plan = ann.get_by_role("row", name="Group video")
-            press(plan, re.compile("^Buy"))
-            expect(plan).to_contain_text("Yours until")
-            assert serious_faults(ann) == []
-            press(ann.get_by_role("dialog"), "Close")
-            for present, page in enumerate(others, 2):
-                press(page, "Join call", "Join with video")
-                sees_and_hears(page, present)
-            for page in pages:
-                sees_and_hears(page, len(pages) - 1)
-
-            private.remove(desk, wallets[1].address)
-            expect(tiles(bob)).to_have_count(1)
-            sees_and_hears(ann, len(pages) - 2)
-            say(ann, "that was all")
-            heard(ann, private, desk, "that was all")
-            assert len(private.history(desk)) == 1

@@ -104,7 +104,7 @@ def solver(node, shared_base):
 def address_of(node, solver):
     """The page lists one endpoint, so it needs the wallet's."""
     [chain] = page_chains([solver.chain.settings])
-    chain = replace(chain, endpoints=chain.endpoints[:1], faucet=f"{chain.endpoints[0]}/faucet")
+    chain = replace(chain, endpoints=chain.endpoints[:1])
     build = Path(os.environ.get("OUTCRY_PAGE_FOLDER", FOLDER))
     with served(build, [node.url], [chain]) as url:
         yield lambda _: url

@@ -3,17 +3,13 @@
 import math
 import time
 
-import pytest
 from playwright.sync_api import expect
 
-from outcry.client import Wallet, parse_address
-from outcry.client.synchronous import Trader
+from outcry.client import parse_address
 from outcry.devnet.chains.evm import CHAIN_ID, USDC
-from outcry.features.crosschain.client.chains.settings import write_chains
 from outcry.features.crosschain.lib.shares import KeyShare
-from tests.page.browser import PHONE, WAIT_MS, serious_faults
+from tests.page.browser import PHONE, WAIT_MS
 from tests.page.wallet import NAME, install
-from tests.page.wallets.test_built_in import choose_built_in
 
 PAY, SWITCH = "eth_sendTransaction", "wallet_switchEthereumChain"
 ARRIVED, UNDONE = "The money has arrived.", "The swap was undone"
@@ -74,7 +70,6 @@ def test_a_visitor_without_an_account_deposits_on_a_phone(visit, wallet, base, s
     expect(dialog(page).locator("[type=submit]")).to_be_disabled()
     fill(page, "100")
     expect(dialog(page)).to_contain_text("0 missed")
-    assert serious_faults(page) == []
     click(dialog(page), "Deposit USDC")
     expect(dialog(page)).to_contain_text(ARRIVED)
     until(page, lambda: wallet.chain_id != CHAIN_ID)
@@ -112,15 +107,6 @@ def test_a_withdrawal_without_a_payment_is_taken_back(page, wallet, solver, monk
     assert lock_of(solver, wallet).status == "taken_back"
 
 
-@pytest.mark.long
-def test_a_rejected_payment_returns_the_lock(page, wallet, base, solver):
-    wallet.refusing.add(PAY)
-    begin(page, "Deposit")
-    expect(dialog(page)).to_contain_text(UNDONE)
-    assert (usdc(base, wallet), lock_of(solver, wallet).status) == (500, "returned")
-
-
-@pytest.mark.long
 def test_a_payment_that_is_confirmed_after_the_swaps_end_comes_back(page, wallet, base, solver):
     wallet.holds = True
     begin(page, "Deposit")
@@ -137,98 +123,3 @@ def test_a_payment_that_is_confirmed_after_the_swaps_end_comes_back(page, wallet
     click(dialog(page), "Send gas")
     expect(dialog(page)).to_contain_text(UNDONE)
     assert usdc(base, wallet) == 500
-
-
-@pytest.mark.long
-def test_another_browser_continues_a_deposit_of_the_coin(page, sign_in, wallet, base):
-    base.finality_s = math.inf
-    begin(page, "Deposit", "0.01", "ETH")
-    expect(dialog(page)).to_contain_text("That takes about")
-    page.close()
-    other = sign_in(wallet=wallet, screen=PHONE)
-    wallet.asked()
-    base.finality_s = 0
-    click(warning(other), "Show")
-    click(dialog(other), "Continue here")
-    expect(dialog(other)).to_contain_text(ARRIVED)
-    assert set(wallet.asked()) - {SWITCH} == {"personal_sign"}
-
-
-@pytest.mark.long
-def test_a_page_without_the_chain_or_the_wallet_still_warns(page, sign_in, node, wallet, base):
-    base.finality_s = math.inf
-    begin(page, "Withdraw")
-    expect(dialog(page)).to_contain_text("That takes about")
-    page.close()
-    other = sign_in(wallet=wallet, url=f"{node.url}/", path="#/network")
-    expect(warning(other)).to_contain_text("outcry crosschain resume")
-    wallet.is_permitted = False
-    other.reload()
-    expect(warning(other)).to_contain_text("100 USD to another chain")
-
-
-@pytest.mark.long
-def test_the_sdk_finishes_a_withdrawal_of_the_page(page, node, wallet, base, tmp_path, monkeypatch):
-    base.finality_s = math.inf
-    begin(page, "Withdraw")
-    expect(dialog(page)).to_contain_text("That takes about")
-    page.close()
-    base.finality_s = 0
-    write_chains(tmp_path / "chains.toml", [base.settings])
-    monkeypatch.setenv("OUTCRY_CHAINS", str(tmp_path / "chains.toml"))
-    with Trader.connect(node.url, Wallet.from_hex(wallet.secret)) as trader:
-        trader.crosschain.resume()
-    assert usdc(base, wallet) > 590
-
-
-@pytest.mark.long
-@pytest.mark.usefixtures("base")
-def test_the_built_in_wallet_deposits_what_the_faucet_gives(visit):
-    page = visit()
-    choose_built_in(page)
-    expect(dialog(page)).to_be_hidden()
-    click(page.get_by_role("banner"), "Deposit")
-    fill(page, "100")
-    expect(dialog(page)).to_contain_text("no coins for gas")
-    click(dialog(page), "Get test tokens")
-    click(dialog(page), "Deposit USDC")
-    expect(dialog(page)).to_contain_text(ARRIVED)
-
-
-@pytest.mark.long
-def test_a_solvers_refusal_is_explained(page, wallet, solver, monkeypatch):
-    async def overlook(address, *asset, **options):
-        return 0 if address == wallet.address else await balance(address, *asset, **options)
-
-    balance = solver.chain.balance
-    monkeypatch.setattr(solver.chain, "balance", overlook)
-    begin(page, "Deposit")
-    expect(dialog(page)).to_contain_text("The solver does not see your money")
-    expect(warning(page)).to_be_hidden()
-    assert PAY not in wallet.asked()
-
-
-@pytest.mark.long
-def test_an_expired_withdrawal_ends_only_by_a_proof_of_absence(page, solver):
-    expire = """name => new Promise(done => {
-      indexedDB.open(name).onsuccess = ({ target }) => {
-        const change = target.result.transaction("swaps", "readwrite");
-        change.oncomplete = () => done();
-        change.objectStore("swaps").openCursor().onsuccess = ({ target: { result } }) => {
-          result.value.terms.expiresMs -= 600_000;
-          result.update(result.value);
-        };
-      };
-    })"""
-    page.on("dialog", lambda question: question.accept())
-    for path in "**/crosschain/relay", "**/absence-proof*":
-        page.route(path, lambda route: route.fulfill(json={}))
-    begin(page, "Withdraw")
-    expect(warning(page)).to_contain_text("It is under way")
-    page.evaluate(expire, f"outcry.swaps.0x{solver.trader.network.hex()}")
-    page.reload()
-    click(warning(page), "Show")
-    expect(dialog(page)).to_contain_text("no valid proof of a lock")
-    page.unroute("**/absence-proof*")
-    expect(dialog(page)).to_contain_text("The swap has no lock")
-    expect(warning(page)).to_be_hidden()

@@ -124,6 +124,7 @@ def end_of_market(day):
     day.check()
 
 
+TELLING = [linked_exits, on_the_page, lost_connection]
 REPEATABLE = [
     linked_exits,
     reversal,

@@ -15,7 +15,7 @@ from outcry.devnet.cluster import Cluster
 from outcry.testing import local_node
 from tests.client.terms.trusting import accept_any
 from tests.page.browser import WAIT_MS
-from tests.page.day.episodes import BTC, ETH, MARKETS, REPEATABLE, SPOT, end_of_market
+from tests.page.day.episodes import BTC, ETH, MARKETS, REPEATABLE, SPOT, TELLING, end_of_market
 from tests.page.day.expected import FORCED, Expected
 from tests.page.wallet import BrowserWallet, connect, install
 from tests.sizes import sized
@@ -174,12 +174,18 @@ def test_the_page_shows_what_the_api_says_live_and_reloaded(seed, node, cluster,
         tab = page.context.new_page()
         prepare(tab)
         day = Day(seed, node, traders, page, tab)
-        episodes = [*REPEATABLE * sized(1, 2), end_of_market]
+        episodes = sized([*TELLING], [*REPEATABLE * 2, end_of_market])
         day.random.shuffle(episodes)
         for episode in episodes:
             print(episode.__name__)  # shown on a failure
             episode(day)
         day.check_reloaded()
+    if end_of_market in episodes:
+        assert_everything_has_happened(day)
+
+
+def assert_everything_has_happened(day):
+    """A whole day has each cause of a fill, and each rare end of an order."""
     assert {fill.cause for fill in day.expected.fills} == {"maker", "taker", "private", *FORCED}
     statuses = {order.status for order in day.expected.orders.values()}
     assert statuses >= {"triggered", "other", "replaced", "expired", "unfilled", "refused"}

@@ -1,14 +1,17 @@
 """A withdrawal out of the cross margin, with a reload at each of its steps."""
 
 import re
+from itertools import product
 
 import pytest
 from playwright.sync_api import expect
 
 from tests.page.test_money import ROLLUP_MS, SIGN, SUBMIT, USD, dollars_on_chain, open_account
 from tests.page.trading import press
+from tests.sizes import sized
 from tests.waiting import wait_until
 
+RELOADS = list(product(["drawing", "executing"], [False, True]))
 STAGE = """() => Object.entries(localStorage).filter(([key]) => key.includes("transfers"))
     .map(([, all]) => JSON.parse(all)[0].stage).join()"""
 
@@ -29,17 +32,7 @@ def free(trader):
     return sum(balance.free for balance in trader.account(trader.address).balances)
 
 
-def test_a_reload_while_the_wallet_is_open_moves_nothing_and_says_so(page, wallet, owner):
-    wallet.losing.add(SIGN)
-    press(page.get_by_role("dialog"), "Withdraw USD")
-    wait_until(lambda: page.title() and wallet.prompts)  # a call lets the browser's events in
-    page.reload()
-    assert free(owner) == 0
-    expect(page.locator(".notices")).to_contain_text("withdrawal of 100.00 USD was signed")
-
-
-@pytest.mark.parametrize("is_delivered", [False, True], ids=["lost", "delivered"])
-@pytest.mark.parametrize("step", ["drawing", "executing"])
+@pytest.mark.parametrize(("step", "is_delivered"), sized([("drawing", True)], RELOADS))
 def test_a_signed_withdrawal_is_paid_once_after_a_reload(cluster, page, owner, step, is_delivered):
     held = []
 

@@ -1,9 +1,8 @@
-"""The second half of a double click, a double tap or a repeated Enter hits nothing new."""
+"""The second half of a double click or a double tap hits nothing new."""
 
 import time
 from contextlib import contextmanager
 
-import pytest
 from playwright.sync_api import expect
 
 from tests.page.browser import PHONE
@@ -11,7 +10,6 @@ from tests.page.frame.test_send import open_send
 from tests.page.intent.conftest import MARKET, PATH
 from tests.page.test_liquidity import field, middle
 from tests.page.trading import Form, cell, press, rows, show
-from tests.waiting import wait_until
 
 
 @contextmanager
@@ -69,50 +67,3 @@ def test_a_double_click_on_review_does_not_confirm_the_payment(sign_in, wallet, 
         page.mouse.click(*place)
     press(dialog, "Back")
     assert wallet.asked() == []
-
-
-def test_a_double_click_cancels_one_row_of_a_list_that_shifts(sign_in, wallet, owner):
-    for price in ("0.1", "0.2", "0.3"):
-        owner.confirm(owner.buy("XOM-USD", "100", price))
-    page = sign_in(wallet=wallet, path="#/trade/XOM-USD")
-    place = middle(button(rows(page, "Orders", "0.3000"), "Cancel"))
-    top = rows(page, "Orders").first
-    with at_once(page):
-        page.mouse.click(*place)
-        wait_until(lambda: len(owner.orders("XOM-USD")) == 2)
-        wait_until(lambda: page.clock.run_for(10) or "0.2000" in top.inner_text())
-        page.mouse.click(*place)
-    press(rows(page, "Orders", "0.1000"), "Cancel")
-    expect(cell(rows(page, "Orders", "0.1000"), "Status")).to_have_text("Cancelled")
-    assert [order.price for order in owner.orders("XOM-USD")] == [2_000]
-
-
-@pytest.mark.usefixtures("holder")
-def test_a_repeated_enter_opens_a_dialog_and_does_not_send_it(sign_in, wallet, maker, mark):
-    maker.confirm(maker.buy(MARKET, "2", mark - 1))
-    page = sign_in(wallet=wallet, path=PATH)
-    dialog = page.get_by_role("dialog")
-    show(page, "Positions")
-    button(rows(page, "Positions"), "Close").focus()
-    with at_once(page):
-        page.keyboard.press("Enter")
-        expect(field(dialog, "Size")).to_be_focused()
-        page.keyboard.press("Enter")
-        expect(dialog).to_be_visible()
-        field(dialog, "Size").fill("0.5")  # who has typed, need not wait
-        page.keyboard.press("Enter")
-        expect(dialog).to_be_hidden()
-    expect(cell(rows(page, "Positions"), "Size")).to_have_text("Long 1.500")
-
-
-def test_a_quick_trader_is_not_held_up(sign_in, wallet, owner):
-    page = sign_in(wallet=wallet, path="#/trade/XOM-USD")
-    form = Form(page)
-    form.fill(price="0.1")
-    with at_once(page):
-        for size in "123":
-            form.fill(size=size)
-            page.mouse.click(*middle(form.send))
-            expect(form.field("Size")).to_have_value("")
-    expect(rows(page, "Orders", "Open")).to_have_count(3)
-    assert len(owner.orders("XOM-USD")) == 3

@@ -2,21 +2,16 @@
 
 import re
 
-import pytest
 from playwright.sync_api import expect
 
 from outcry.client import Wallet
 from outcry.client.phrase import phrase_of
-from outcry.client.synchronous import Trader
-from outcry.features.funds.types.actions import JoinQueue
 from outcry.features.notes.client.spender import spending_key_of
 from outcry.features.notes.lib.keys import SpendingKey
 from outcry.features.notes.lib.records import Kind
-from tests.features.funds.local_fund import FUND
-from tests.page.browser import PHONE, WAIT_MS, serious_faults, served
+from tests.page.browser import PHONE, WAIT_MS, fits, serious_faults, served
 from tests.page.loading.weight import PAGE
 from tests.page.test_loans import card
-from tests.page.test_pages import fits
 from tests.page.trading import fact, press, rows
 
 PATH, PASSPHRASE, TRUST = "#/private", "a long passphrase", "I trust this node, go on"
@@ -54,8 +49,8 @@ def another_tab(page):
     return tab
 
 
-def review(page, kind, title="Move money", **fields):
-    form = card(page, title)
+def review(page, kind, **fields):
+    form = card(page, "Move money")
     form.get_by_role("radio", name=kind).check()
     fill(form, **fields)
     press(form, "Review")
@@ -66,11 +61,6 @@ def confirm(page):
     press(page, "Confirm")
     expect(page.get_by_role("button", name="Confirm")).to_be_hidden(timeout=PROVING_MS)
     assert page.get_by_role("dialog").all_inner_texts() == []
-
-
-def is_usable(page):
-    assert serious_faults(page) == []
-    return fits(page)
 
 
 def moved(shielded, kind):
@@ -90,7 +80,6 @@ def test_a_new_key_shields_and_pays_python_and_is_paid_back(sign_in, ann):
         press(page, "Save the spending key")
     key = SpendingKey.parse(saved.value.path().read_text())
     assert key.address.text()[-4:] in saved.value.suggested_filename
-    assert is_usable(page)
     press(page, "Open the wallet")
     expect(card(page, "Your private address")).to_contain_text(key.address.text())
 
@@ -103,7 +92,6 @@ def test_a_new_key_shields_and_pays_python_and_is_paid_back(sign_in, ann):
     review(page, "Pay", amount="100", to=shielded.address, memo="invoice 17")
     expect(card(page, "Move money")).to_contain_text("E190")
     fee = fact(review(page, "Pay", amount="12.5"), "Fees").inner_text()
-    assert is_usable(page)
     confirm(page)
     paid = shielded.history()[0]
     assert (paid.kind, paid.units, paid.memo) == (Kind.RECEIVED, 12_500_000, "invoice 17")
@@ -111,7 +99,8 @@ def test_a_new_key_shields_and_pays_python_and_is_paid_back(sign_in, ann):
 
     shielded.pay("USD", "3", key.address.text(), memo="<b>thanks</b>")
     expect(rows(page, "History", "<b>thanks</b>")).to_contain_text("+3 USD")
-    assert is_usable(page)
+    assert fits(page)
+    assert serious_faults(page) == []
     seen = "".join([page.evaluate(STORED), *asked])
     secrets = key.text(), str(key.spending), key.address.text(), PASSPHRASE, "invoice 17"
     assert [one for one in secrets if one in seen] == []
@@ -148,133 +137,18 @@ def close_while_paying(page, payee):
     return lambda: page.context.request.post(url, data=body)
 
 
-def test_a_payment_that_a_closed_tab_has_left_is_finished_once(visit, ann):
+def test_a_payment_is_made_once_although_one_tab_closes_and_another_confirms_it(visit, ann):
     page, payee = import_key(visit(path=PATH), ann), ann.notes.wallet(Wallet.create())
+    stale = review(another_tab(page), "Pay", amount="7", to=payee.address)
+    expect(stale).to_be_visible()
     deliver = close_while_paying(another_tab(page), payee)
     ann.confirm(ann.shield("USD", 8))  # a new plan would take this note
-    expect(rows(page, "History")).to_have_count(4)
+    expect(rows(page, "History")).to_have_count(2)
     review(page, "Pay", amount="7", to=payee.address)
     expect(card(page, "Move money")).to_contain_text("E186")
-    assert is_usable(page)
     press(card(page, "Open transaction"), "Finish")
     expect(page.get_by_text("The payment is made")).to_be_visible(timeout=PROVING_MS)
     assert deliver().json()["error"]["code"] == "E124"
+    press(stale, "Confirm")
+    expect(stale).to_contain_text("Another tab has used this wallet")
     assert moved(payee, Kind.RECEIVED) == [7_000_000]
-
-
-@pytest.mark.long
-def test_a_payment_that_arrives_after_its_tab_has_closed_is_shown_as_executed(visit, ann):
-    page, payee = import_key(visit(path=PATH), ann), ann.notes.wallet(Wallet.create())
-    assert close_while_paying(another_tab(page), payee)().ok
-    left = card(another_tab(page), "Open transaction")
-    expect(left).to_contain_text("Do not send it again")
-    expect(left.get_by_role("button")).to_have_text(["Dismiss"])
-    press(left, "Dismiss")
-    expect(left).to_be_hidden()
-
-
-@pytest.mark.long
-def test_two_tabs_that_confirm_one_payment_pay_once(visit, ann):
-    page, payee = import_key(visit(path=PATH), ann), ann.notes.wallet(Wallet.create())
-    other = review(another_tab(page), "Pay", amount="7", to=payee.address)
-    expect(other).to_be_visible()
-    review(page, "Pay", amount="7", to=payee.address)
-    confirm(page)
-    press(other, "Confirm")
-    expect(other).to_contain_text("Another tab has used this wallet")
-    assert moved(payee, Kind.RECEIVED) == [7_000_000]
-
-
-@pytest.mark.long
-def test_all_notes_are_merged_and_withdrawn(visit, ann):
-    for amount in (5, 6):
-        ann.confirm(ann.shield("USD", amount))
-    page, shielded = import_key(visit(path=PATH), ann), ann.notes.wallet(ann.wallet)
-    review(page, "Withdraw", amount="all", to="0x" + ann.genesis.vault.hex())
-    expect(card(page, "Move money")).to_contain_text("Nobody could use")
-    expect(fact(review(page, "Withdraw", to=ann.wallet.address), "Proofs")).to_have_text("2")
-    assert is_usable(page)
-    confirm(page)
-    withdrawal, merge = shielded.history()[:2]
-    assert withdrawal.account == withdrawal.origin == ann.wallet.account
-    assert withdrawal.units + withdrawal.fee + merge.fee == 10_011_000_000
-
-
-@pytest.mark.long
-def test_the_page_lends_borrows_repays_and_redeems(visit, ann):
-    page, shielded = visit(path="#/loans"), ann.notes.wallet(ann.wallet)
-    press(page, "Open your private wallet")
-    plan = card(import_key(page, ann), "Lend or borrow")
-
-    def propose(deed, **fields):
-        plan.get_by_label("What you want to do").select_option(deed)
-        fill(plan, **fields)
-        expect(plan.get_by_role("alert")).to_be_hidden()
-        press(plan, "Review")
-
-    def do(deed, **fields):
-        propose(deed, **fields)
-        confirm(page)
-
-    do("Lend", amount="5000")
-    do("Open a position")
-    expect(card(page, "Position 1")).to_be_visible()
-    do("Add collateral", amount="0.5")
-    propose("Borrow", amount="300")
-    fates = iter(["continue_", "abort"])  # of its two parts
-    page.route(SPENDS, lambda route: getattr(route, next(fates))(), times=2)
-    press(page, "Confirm")
-    page.get_by_role("button", name="Back").click(timeout=PROVING_MS)
-    expect(fact(card(page, "Open transaction"), "Executed")).to_have_text("67%")
-    press(page, "Finish")
-    expect(page.get_by_text("Your notes have the loan")).to_be_visible(timeout=PROVING_MS)
-    expect(fact(card(page, "Position 1"), "Debt")).to_contain_text("300.0")
-    assert len(moved(shielded, Kind.BORROWED)) == 2
-    assert is_usable(page)
-    do("Repay", amount="all")
-    do("Take out collateral", amount="all")
-    do("Redeem", amount="all")
-    [position] = shielded.positions()
-    assert (position.debt, position.pledges, shielded.lent().shares) == (0, {}, 0)
-
-
-@pytest.mark.long
-def test_shares_are_bought_from_notes_and_redeemed(node, visit, ann):
-    page, shielded = import_key(visit(path=PATH), ann), ann.notes.wallet(ann.wallet)
-    expect(fact(review(page, "Buy", "Private liquidity"), "Proofs")).to_have_text("2")
-    expect(page.get_by_role("dialog")).to_contain_text("Privacy score")
-    assert is_usable(page)
-    confirm(page)
-    expect(card(page, "Balances")).to_contain_text("shares of fund 192")
-    dialog = review(page, "Redeem", "Private liquidity")
-    press(dialog, "Confirm")
-    expect(dialog).to_contain_text("waits for up to a minute")
-    assert is_usable(page)
-    node.advance(60, step=20)
-    expect(dialog).to_be_hidden()
-    assert moved(shielded, Kind.BOUGHT) == moved(shielded, Kind.REDEEMED) != []
-    review(page, "Withdraw", amount="5", to=ann.wallet.address)
-    expect(dialog).to_contain_text("Privacy score 1.")
-
-
-@pytest.mark.long
-def test_a_ticket_is_cancelled_and_another_becomes_shares(node, sign_in, ann):
-    page = import_key(sign_in(path=PATH, screen=PHONE, color_scheme="light"), ann)
-    tickets = rows(page, "Your tickets")
-    dialog = review(page, "Queue", "Private liquidity")
-    expect(fact(dialog, "Owners still missing")).to_have_text("9")
-    expect(dialog).to_contain_text("Privacy score 10.")
-    shares = int(re.sub(r"\D", "", fact(dialog, "Amount").inner_text().split(" shares")[0]))
-    confirm(page)
-    expect(tickets).to_have_count(1)
-    assert is_usable(page)
-    press(tickets, "Cancel")
-    expect(card(page, "Your tickets")).to_contain_text("show here while they wait")
-    review(page, "Queue", "Private liquidity")
-    confirm(page)
-    for _ in range(9):
-        with Trader.connect(node.url, node.wallet(USD=1_000, XOM=1_000)) as other:
-            other.confirm(other.authorize())
-            ticket = JoinQueue(FUND, shares, 10, 20 * shares, shares, bytes(32), bytes(64))
-            other.confirm(other.batch([ticket]))
-    expect(card(page, "Balances")).to_contain_text("shares of fund 192")

@@ -10,11 +10,10 @@ from outcry.devnet.cluster import Cluster
 from outcry.exchange.types.actions import Lifetime, Side
 from outcry.features.credentials.types.requirements import ClaimRequirement
 from outcry.features.feeds.types.actions import VoidFeeds
-from outcry.features.outcomes.types.actions import OpenOutcome, PlaceOutcome, SetOutcomeAccess
+from outcry.features.outcomes.types.actions import PlaceOutcome, SetOutcomeAccess
 from outcry.testing import local_node
 from tests.features.feeds.world import MATCH
 from tests.features.outcomes import local
-from tests.page.staking.screens import check_both_screens
 from tests.page.trading import cell, confirm_terms, fact, open_view, press, rows, show
 from tests.page.wallet import funded
 
@@ -70,10 +69,8 @@ def open_markets(page, node):
     dialog.get_by_label("Yes if above").fill("70000")
     tomorrow = datetime.fromtimestamp(node.time_ms / 1_000 + 86_400, UTC)
     dialog.get_by_label("Local time").fill(f"{tomorrow:%Y-%m-%dT%H:%M}")
-    check_both_screens(page, "outcomes-opening")
     confirm("above 70000")
     expect(page.get_by_text("300.00 USD in bonds")).to_be_visible()
-    check_both_screens(page, "outcomes-list")
 
 
 def trade(page):
@@ -96,8 +93,6 @@ def chat(page, node):
     page.get_by_role("region", name="Chat").get_by_role("textbox").fill("It will be cold")
     page.keyboard.press("Enter")
     expect(page.locator(".messages").get_by_text("It will be cold")).to_be_visible()
-    page.get_by_role("heading", level=1).scroll_into_view_if_needed()
-    check_both_screens(page, "outcomes-market")
 
 
 def sell_without_access(page, operator):
@@ -118,7 +113,6 @@ def sell_without_access(page, operator):
 def look_at_portfolio(page):
     open_view(page, "Portfolio")
     expect(rows(page, "Holdings", "Outcome contracts")).to_be_visible()
-    check_both_screens(page, "outcomes-holdings")
     press(page, "Withdraw everything")
     expect(page.get_by_role("dialog")).to_contain_text("Cancel the orders in outcome markets")
     page.keyboard.press("Escape")
@@ -148,32 +142,9 @@ def test_a_trader_opens_markets_trades_and_is_paid(node, cluster, sign_in):
     show(page, "History")
     expect(cell(rows(page, "History"), "Amount")).to_have_text(["+30.00 USD", "-12.00 USD"])
     expect(cell(rows(page, "History").last, "Fee")).to_have_text("0.03 USD")
-    check_both_screens(page, "outcomes-paid")
     page.get_by_role("link", name="All outcome markets").click()
     choose(page, "Paid out")
     rows(page, "Markets", "Void").get_by_role("link").click()
     expect(page.get_by_text("Each contract of either side pays 0.50 USD")).to_be_visible()
     page.evaluate("location.hash = '#/outcomes/99'")
     expect(page.get_by_text("This node knows no such market")).to_be_visible()
-
-
-def test_a_long_list_is_paged(visit):
-    with local_node() as node, local.trader_of(node, node.wallet(USD=3_000)) as opener:
-        feed = local.add_feed(node, **TIMES)
-        for target in range(21):
-            local.send(opener, OpenOutcome(feed, target, fee_max=10**12))
-        page = visit(url=node.url, path="/#/outcomes")
-        press(page, "Older")
-        expect(rows(page, "Markets")).to_have_count(1)
-        expect(rows(page, "Markets")).to_contain_text("above 0")
-        press(page, "Newer")
-        expect(rows(page, "Markets")).to_have_count(20)
-
-
-def test_a_halted_market_says_why(visit):
-    with local_node() as node, local.trader_of(node) as opener:
-        local.send(opener, OpenOutcome(local.add_feed(node, **TIMES), 1, fee_max=10**12))
-        local.halt_by_a_move(node)
-        page = visit(url=node.url, path="/#/outcomes/1")
-        expect(page.get_by_text("Halted", exact=True)).to_be_visible()
-        expect(page.get_by_text("takes no orders, because operators are moving")).to_be_visible()

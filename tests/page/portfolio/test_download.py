@@ -1,4 +1,4 @@
-"""The page's download has the rows of the SDK and the command, in each format."""
+"""The Portfolio page has the SDK's total, and its download has the SDK's rows in each format."""
 
 import csv
 from datetime import UTC
@@ -7,11 +7,17 @@ from eth_account import Account
 
 from outcry.client.ledger.formats import FORMATS
 from tests.client.ledger.test_owner_ledger import payments
-from tests.page.browser import PHONE, serious_faults
 from tests.page.notes.test_private_money import PATH, import_key
-from tests.page.trading import press
+from tests.page.trading import fact, press
 from tests.page.wallet import BrowserWallet
 from tests.people import person
+from tests.waiting import wait_until
+
+CENT = 10**4
+
+
+def total_cents(page):
+    return int("".join(filter(str.isdigit, fact(page, "Total value").inner_text())))
 
 
 def booked(rows):
@@ -21,7 +27,7 @@ def booked(rows):
     return items, [row for row in rows if row[-1] != "unrealised"]
 
 
-def test_each_format_has_the_rows_of_the_sdk_with_the_private_history(node, cluster, sign_in):
+def test_the_total_and_each_format_are_the_sdks_with_the_private_wallet(node, cluster, sign_in):
     parts = person.orders, person.pools, person.notes, person.funds, person.loans, payments
     with person.invested(node, *parts) as ann:
         private = ann.notes.wallet(ann.wallet)
@@ -33,7 +39,8 @@ def test_each_format_has_the_rows_of_the_sdk_with_the_private_history(node, clus
         page = import_key(sign_in(wallet=wallet, path=PATH), ann)
         with ann.ledger(evm=node.evm) as ledger:
             entries = list(ledger)
-    page.evaluate("location.hash = '#/portfolio'")
+        page.evaluate("location.hash = '#/portfolio'")
+        wait_until(lambda: total_cents(page) == ann.holdings().total // CENT)
     press(page, "Download CSV")
     for name, (columns, rows) in FORMATS.items():
         page.get_by_role("radio", name=name).check()
@@ -44,5 +51,3 @@ def test_each_format_has_the_rows_of_the_sdk_with_the_private_history(node, clus
         assert booked(csv.reader(download.value.path().read_text().splitlines())) == booked(
             expected
         )
-    page.set_viewport_size(PHONE["viewport"])
-    assert serious_faults(page) == []

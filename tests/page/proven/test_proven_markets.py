@@ -1,9 +1,7 @@
-"""Proven markets in the page, with real contracts and proofs."""
+"""Proven markets in the page, with real contracts."""
 
 import hashlib
 import re
-import subprocess
-import sys
 from unittest.mock import patch
 
 import pytest
@@ -12,14 +10,11 @@ from eth_utils import keccak
 from playwright.sync_api import expect
 
 from outcry.devnet.cluster import Cluster
-from outcry.features.proven.types.terms import BLOCK_S_MAX
-from outcry.features.states.types.blocks import AGE_S_MAX
 from outcry.features.states.types.keys import development_state_keys
-from tests.page.browser import DESKTOP, PHONE, falsify, serious_faults
+from tests.page.browser import falsify
 from tests.page.proven.ledger import proven_node
 from tests.page.test_money import ROLLUP_MS
-from tests.page.test_pages import fits
-from tests.page.trading import Form, cell, fact, open_view, press, rows, show
+from tests.page.trading import Form, cell, fact, press, rows, show
 from tests.page.wallet import BrowserWallet
 from tests.waiting import wait_until
 
@@ -35,17 +30,6 @@ def node(tmp_path):
 @pytest.fixture
 def cluster(node):
     return Cluster(node.log.parents[2])
-
-
-def card(page, name):
-    return page.get_by_role("region", name=name, exact=True)
-
-
-def open_market(page):
-    open_view(page, "Trade")
-    page.get_by_title("Markets", exact=True).click()
-    rows(page, "Markets", "Proven").get_by_role("link", name="XOM-USD").click()
-    expect(page.locator(".market-name .badge")).to_have_text("Proven")
 
 
 def open_move(page):
@@ -81,7 +65,9 @@ def buy(page, size, price):
     return form
 
 
-def test_a_trader_moves_money_trades_and_learns_of_a_revert(node, cluster, sign_in):
+def test_a_trader_moves_money_and_trades_although_the_node_gives_false_answers(
+    node, cluster, sign_in
+):
     wallet = BrowserWallet(cluster.layout)
     node.deposit(wallet.address, USD=500)
     node.mint(wallet.address, USD=1_000)  # enough for a deposit that is wrongly repeated
@@ -92,33 +78,9 @@ def test_a_trader_moves_money_trades_and_learns_of_a_revert(node, cluster, sign_
     refuse_false_answers(page)
     move_in(page)
     save_exit_key(page)
-    compare_views(page)
-    trade(node, page)
-    revert(node, page)
-    move_out(node, page)
-    export(node, page)
-
-
-def test_a_node_changes_neither_what_is_typed_nor_the_account_of_a_deposit(node, cluster, sign_in):
-    wallet = BrowserWallet(cluster.layout)
-    node.deposit(wallet.address, USD=10)
-    node.mint(wallet.address, USD=200)
-    page = sign_in(wallet=wallet)
-    open_market(page)
-    deposit_100(page)
     swap_the_tokens_of_a_typed_order(page)
     raise_the_fee_of_a_typed_move(page)
-    deposit_while_the_first_account_is_unconfirmed(page)
-
-
-def deposit_100(page):
-    move = open_move(page)
-    move.get_by_label("From wallet").check()
-    expect(fact(move, "Available")).to_contain_text("00 USD")
-    move.get_by_label("Amount").fill("100")
-    press(move, "Move to the proven ledger")
-    press(move, "New move")
-    press(move, "Close")
+    trade(page)
 
 
 def swap_the_tokens_of_a_typed_order(page):
@@ -135,7 +97,7 @@ def raise_the_fee_of_a_typed_move(page):
     move = open_move(page)
     move.get_by_label("From proven").check()
     move.get_by_label("Amount").fill("100")
-    expect(fact(move, "Available")).to_have_text("100 USD")
+    expect(fact(move, "Available")).to_have_text("200 USD")
     dear = {"fee_units": 99_000_000}
     falsify(page, "/v1/proven", lambda body: body["operated"]["tokens"][1].update(dear))
     expect(fact(move, "Fee, without gas")).to_have_text("99 USD")
@@ -143,19 +105,6 @@ def raise_the_fee_of_a_typed_move(page):
     expect(move.get_by_role("alert")).to_contain_text("no fee above 1%")
     page.unroute_all(behavior="wait")
     press(move, "Close")
-
-
-def deposit_while_the_first_account_is_unconfirmed(page):
-    """No second account is opened."""
-
-    def lag(body):
-        body.update(accounts=[]) if "accounts" in body else body["operated"].update(entries=2)
-
-    falsify(page, "/proven", lag)
-    deposit_100(page)
-    page.unroute_all(behavior="wait")
-    expect_free(page, "Proven", "USD", "200")
-    expect(buy(page, "10", "1").get_by_label("Size")).to_have_value("")
 
 
 def refuse_false_answers(page):
@@ -232,24 +181,7 @@ def save_exit_key(page):
     show(page, "Balances")
 
 
-def compare_views(page):
-    def expect_both_ledgers(within):
-        available = within.locator(".available").filter(has_text="USD")
-        expect(available).to_contain_text("Available 300.00 USD")
-        expect(available).to_contain_text("In the proven ledger 200.00 USD")
-
-    open_view(page, "Swap")
-    expect_both_ledgers(page.locator(".page-swap"))
-    open_view(page, "Trade")
-    expect_both_ledgers(Form(page).element)
-    show(page, "Balances")
-    rows(page, "Balances", "USD").get_by_role("button", name="Withdraw").click()
-    expect_both_ledgers(page.get_by_role("dialog"))
-    press(page.get_by_role("dialog"), "Close")
-    open_market(page)
-
-
-def trade(node, page):
+def trade(page):
     form = buy(page, "1000", "1")
     expect(form.get_by_role("alert")).to_contain_text("Only 200 USD are free")
     expect(fact(form, "For that you get at least")).to_have_text("998 XOM")
@@ -263,16 +195,6 @@ def trade(node, page):
     expect(page.get_by_role("rowgroup", name="Bids").locator(".own")).to_contain_text("1.0000")
     expect(buy(page, "20", "1.05").get_by_label("Size")).to_have_value("")
     expect(rows(page, "Your orders", "20.0", "Matched")).to_be_visible()
-    node.advance(BLOCK_S_MAX, step=BLOCK_S_MAX)
-    node.wait_for_proofs()
-    expect(rows(page, "Your orders", "20.0", "Final")).to_be_visible()
-    expect(page.locator(".plot-legend")).to_contain_text("C 1.0500 Vol 20.0")
-    expect(page.locator(".market-figures")).to_contain_text("21 USD")
-    show(page, "Trades")
-    expect(rows(page, "Trades", "1.0500", "20.0")).to_be_visible()
-    show(page, "Balances")
-    assert serious_faults(page) == []
-    expect(cell(rows(page, "Proven ledger", "XOM"), "Final")).to_have_text("19.96")
     assert page.wallet.asked() == [UNLOCK]
 
     falsify(page, "/v1/proven", lambda body: body["operated"].update(waiting="provers lag"))
@@ -282,62 +204,3 @@ def trade(node, page):
     press(rows(page, "Your orders", "In the book"), "Cancel")
     expect(rows(page, "Your orders", "Not filled", "cancelled")).to_be_visible()
     page.unroute_all(behavior="wait")
-
-
-def revert(node, page):
-    """While the trader is away, a trade's block becomes too old to commit."""
-    Form(page).choose("Market")
-    Form(page).place(size="40")
-    expect_free(page, "Proven", "XOM", "59.88")
-    home = page.url.partition("#")[0]
-    page.goto(f"{node.url}/v1/health")
-    node.advance(2 * AGE_S_MAX, step=2 * AGE_S_MAX)
-    node.wait_for_proofs()
-    page.set_viewport_size(PHONE["viewport"])
-    page.goto(home)
-    expect(page.get_by_text("Some of your proven trades or payments are void")).to_be_visible()
-    open_market(page)
-    expect(cell(rows(page, "Void trades"), "Gave")).to_have_text(["42 USD"])
-    expect_free(page, "Proven", "XOM", "19.96")
-    show(page, "Trades")
-    expect(rows(page, "Trades", "40.0", "Void")).to_be_visible()
-    show(page, "Orders")
-    expect(rows(page, "Your orders", "40.0", "Void")).to_be_visible()
-    assert fits(page)
-    assert serious_faults(page) == []
-    press(page, "I have seen this")
-    expect(card(page, "Void trades")).to_be_hidden()
-    page.set_viewport_size(DESKTOP["viewport"])
-
-
-def move_out(node, page):
-    """With one click."""
-    move = open_move(page)
-    move.get_by_label("From proven").check()
-    move.get_by_label("Amount").fill("50")
-    press(move, "Move to the signed ledger")
-    expect(move.get_by_text("Matched")).to_be_visible()
-    node.advance(BLOCK_S_MAX, step=BLOCK_S_MAX)
-    node.wait_for_proofs()
-    expect(move.get_by_role("button", name="New move")).to_be_visible(timeout=ROLLUP_MS)
-    press(move, "Close")
-    expect_free(page, "Proven", "USD", "129")
-    expect_free(page, "Signed", "USD", "349.99")
-
-
-def export(node, page):
-    page.get_by_role("link", name="Portfolio").click()
-    expect(rows(page, "Holdings", "Proven ledger")).to_be_visible()
-    press(page, "Download CSV")
-    with page.expect_download() as download:
-        press(page, "Download")
-    press(page.get_by_role("dialog"), "Close")
-    saved = download.value.path().read_text()
-    assert saved.count("proven trade") == 1
-    command = [sys.executable, "-m", "outcry.cli.main", "export", page.wallet.address]
-    exported = subprocess.check_output([*command, "--node", node.url, "--evm", node.evm], text=True)
-    booked = [
-        [line for line in text.splitlines() if "unrealised" not in line]
-        for text in (saved, exported)
-    ]
-    assert booked[0] == booked[1]

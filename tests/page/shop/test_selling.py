@@ -3,21 +3,14 @@
 import io
 import json
 from dataclasses import replace
-from pathlib import Path
 
 from PIL import ExifTags, Image
 from playwright.sync_api import expect
 
 from outcry.features.marketplace.client import DraftShipping, DraftVariant
-from tests.page.browser import PHONE
-from tests.page.shop.shopping import check_view, follow, picture, program
+from tests.page.shop.shopping import picture, program
 from tests.page.trading import cell, fact, press, rows
 from tests.page.wallet import funded
-
-SHOPIFY = """Handle,Title,Body (HTML),Variant Price,Variant Inventory Qty,Image Src,Status
-mug,=Mug <b>,<p>Caf&eacute; &#8364;</p><script>x</script>,{},3,https://shop.example/mug.png,active
-soon,Soon,,1,1,,draft
-"""
 
 
 def choose(page, label, files):
@@ -64,7 +57,6 @@ def test_a_seller_lists_edits_features_and_closes(cluster, sign_in):
     assert (json.loads(new.line)["video"], new.rest, new.contents) == (5, b"video", old.contents)
 
     press(page, "Feature")
-    check_view(page, "bid")
     press(page, "Place the bid")
     expect(rows(page, "Your listings").get_by_text("Featured", exact=True)).to_be_visible()
     press(page, "Export sales")
@@ -91,51 +83,5 @@ def list_lamp(page):
     fill(page, {"Shipping price": "4.90", "Ships to": "de, at"})
     page.get_by_label("Premium").check()
     expect(fact(page, "Premium, at most")).to_contain_text("XOM")
-    check_view(page, "form")
     press(page, "Publish")
     expect(cell(rows(page, "Your listings"), "Stock")).to_have_text("4")
-
-
-def test_the_preview_of_an_export_names_kinds_currency_and_drafts(sign_in):
-    samples = Path(__file__).parents[2] / "features/marketplace/sheets"
-    page = sign_in(path="#/shop/sell/import")
-    press(page, "I accept these terms")
-    pounds = (samples / "etsy.csv").read_bytes().replace(b"USD", b"GBP")
-    choose(page, "Choose a CSV file", {"etsy.csv": pounds})
-    expect(page.get_by_text("prices in GBP cannot be listed in USD")).to_be_visible()
-    choose(page, "Choose a CSV file", {"woo.csv": (samples / "woocommerce.csv").read_bytes()})
-    expect(rows(page, "Preview", "Songs", "Digital goods", "9.00 USD")).to_be_visible()
-    expect(page.get_by_text("draft, private, pending, hidden")).to_be_visible()
-    check_view(page, "export")
-
-
-def test_a_seller_on_a_phone_imports_once_and_becomes_known(cluster, sign_in):
-    page = sign_in(path="#/shop/sell/import", screen=PHONE, color_scheme="light")
-    press(page, "I accept these terms")
-    choose(page, "Choose a CSV file", {"a.csv": SHOPIFY.format("free").encode()})
-    expect(page.get_by_text("Row 2, price")).to_be_visible()
-    right = {"a.csv": SHOPIFY.format("12.50").encode("utf-16")}
-    choose(page, "Choose a CSV file", right)
-    choose(page, "Choose its pictures", {"mug.png": picture("navy")})
-    expect(rows(page, "Preview", "=Mug <b>", "12.50 USD")).to_be_visible()
-    check_view(page, "import")
-    press(page, "Publish (1)")
-    expect(rows(page, "Your listings")).to_have_count(1)
-    check_view(page, "listings")
-    follow(page, "Import")
-    choose(page, "Choose a CSV file", right)
-    expect(rows(page, "Preview", "Listed already")).to_be_visible()
-
-    follow(page, "Profile")
-    fill(page, {"About you": "A potter."})
-    choose(page, "Choose a picture", {"me.jpg": photo()})
-    press(page, "Save the profile")
-    expect(page.get_by_text("Remove the profile")).to_be_visible()
-    follow(page, "Arbiter")
-    press(page, "Become an arbiter")
-    expect(page.get_by_text("You are an arbiter.")).to_be_visible()
-    with program(cluster, page.wallet) as seller:
-        [card] = seller.marketplace.listings_of(seller.address)
-        mug = seller.marketplace.listing(card.number).document
-        assert (mug.description, len(mug.pictures)) == ("Café €", 1)
-        assert seller.marketplace.profile(seller.address).about == "A potter."

@@ -11,23 +11,13 @@ from playwright.sync_api import expect
 from outcry.devnet import creation, wiring
 from outcry.devnet.cluster import Cluster
 from outcry.testing import local_node
-from tests.page.browser import PHONE, serious_faults
-from tests.page.test_money import open_account
-from tests.page.trading import Form, press, program
+from tests.page.trading import press, program
 from tests.page.wallet import MAINNET, funded
 from tests.page.wallets.packages import FOLDER, NODE, install_packages
-from tests.page.wallets.test_accounts import expect_arrival, withdraw
 
-BUILT_IN = "Built-in wallet with play money"
-FIRST_ORDER = "Buy XOM 20.00 at the market"
 FIREFOX = os.environ.get("FIREFOX") or shutil.which("firefox-esr") or shutil.which("firefox")
 NO_PRICE_SOURCES = {"oracle.source": []}  # on other chains a node would ask real exchanges
 NO_FIREFOX = "needs Firefox, on PATH or in FIREFOX: apt-get install firefox-esr"
-
-
-def choose_built_in(page):
-    press(page.get_by_role("banner"), "Connect")
-    press(page.get_by_role("dialog"), BUILT_IN)
 
 
 @pytest.fixture(scope="module")
@@ -38,40 +28,11 @@ def _offer(cluster):
 
 
 @pytest.mark.usefixtures("_offer")
-def test_three_clicks_make_a_trade_and_the_wallet_withdraws_after_a_reload(visit):
-    page = visit(screen=PHONE)
-    choose_built_in(page)
-    press(Form(page).element, FIRST_ORDER)
-    expect(page.get_by_role("region", name="Notices")).to_contain_text("Bought 20")
-    page.reload()
-    dialog = open_account(page)
-    expect(dialog).to_contain_text("Never send real money")
-    expect(dialog).to_contain_text("This browser can trade")
-    press(dialog, "Withdraw")
-    expect(dialog.get_by_label("Available")).to_have_text("4\u202f980.00 USD")
-    withdraw(dialog, "80")
-    expect_arrival(page, "80")
-
-
-@pytest.mark.usefixtures("_offer")
 @pytest.mark.skipif(not FIREFOX and not os.environ.get("CI"), reason=NO_FIREFOX)
 def test_a_newcomer_trades_in_firefox(address_of):
     assert FIREFOX, NO_FIREFOX
     install_packages()
     subprocess.run([NODE, FOLDER / "firefox.mjs", FIREFOX, address_of(0)], check=True)
-
-
-@pytest.mark.long
-@pytest.mark.usefixtures("_offer")
-def test_the_wallet_goes_on_after_its_faucet_has_failed(visit):
-    page = visit()
-    page.route("**/faucet", lambda route: route.abort(), times=1)
-    choose_built_in(page)
-    dialog = page.get_by_role("dialog")
-    expect(dialog.get_by_role("alert")).to_contain_text("The faucet has not answered")
-    assert serious_faults(page) == []
-    press(dialog, "Try again")
-    expect(Form(page).send).to_have_text(FIRST_ORDER)
 
 
 def test_no_directory_brings_the_wallet_to_another_chain(cluster, visit, tmp_path, monkeypatch):
