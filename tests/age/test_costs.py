@@ -1,4 +1,4 @@
-"""A join, a recovery and each route do as much work at one age as at ten times that age."""
+"""A join, a recovery and each route do as much work at one age as at several times that age."""
 
 import pytest
 
@@ -13,11 +13,13 @@ from tests.age.routes import PROVEN_PATHS, route_counts
 from tests.features.proven.api.served import open_served
 from tests.features.proven.nodes import deployed, proven_copy
 from tests.features.proven.rules.world import ALICE, BOB, MARKET
+from tests.sizes import sized
 from tests.waiting import WAIT_S
 
 pytestmark = [pytest.mark.long, pytest.mark.essential]
 
-AGES = 2, 3, 30  # the first is not compared, because imports and caches add to its counts
+# The first age is not compared, because imports and caches add to its counts.
+AGES = 2, 3, sized(12, 30)
 USUAL_GROWTH_MAX = 1.25  # numbers get longer, and the days of a fee tier fill up
 GROWTH_MAX = {"SQL steps": 1.6}  # a search seeks once in each run, and runs grow logarithmically
 SLACK = {"SQL steps": 50, "lines": 50, "bytes written": 1 << 16}  # SQLite writes whole pages
@@ -110,18 +112,18 @@ def grown_routes(young, old):
 
 
 @pytest.mark.parametrize(("task", "count"), [("join", "requests"), ("recovery", "blocks executed")])
-def test_a_node_starts_with_as_much_work_at_ten_times_the_age(ages, task, count):
+def test_a_node_starts_with_as_much_work_at_a_greater_age(ages, task, count):
     young, old = ages
     assert all(young[task][name] for name in (count, "hashes", "lines", "SQL steps"))
     assert grown(young[task], old[task]) == {}
 
 
-def test_no_route_takes_more_work_at_ten_times_the_age(ages):
+def test_no_route_takes_more_work_at_a_greater_age(ages):
     young, old = ages
     assert grown_routes(young["routes"], old["routes"]) == {}
 
 
-async def test_no_proven_route_takes_more_work_after_ten_times_the_blocks(tmp_path):
+async def test_no_proven_route_takes_more_work_after_more_blocks(tmp_path):
     counts, paths = [], PROVEN_PATHS - {EXIT_KEY}
     async with open_served(tmp_path) as api:
         values = {"address": api.traders[ALICE].hex, "symbol": MARKET.symbol}

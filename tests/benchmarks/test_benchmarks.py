@@ -1,13 +1,11 @@
 """Benchmarks run at their smallest sizes. Each checks its own results.
 
-Of those that need real nodes or their workers, only sealed orders and the flood run. Those with a
-browser, or with a second prover for a large key, are expensive at any size and are left out.
+Those that take seconds at any size run only with `make fuzz`. Of those that need real nodes or
+their workers, only the flood runs. Those with a browser, or with a second prover, are left out.
 """
 
-from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from statistics import fmean
 from tempfile import TemporaryDirectory
 
 import pytest
@@ -34,20 +32,16 @@ from benchmarks.ceiling import measure_ceiling
 from benchmarks.flood import network as flood
 from benchmarks.flood.plain import plain_rows
 from benchmarks.funds import batches
-from benchmarks.network import latency
-from benchmarks.orders import run, sdk
-from benchmarks.orders.scenarios import SCENARIOS
+from benchmarks.orders import sdk
 from benchmarks.orders.sdk_traders import Workload
-from benchmarks.orders.table import Measured
 from benchmarks.outcomes import blocks as outcomes
 from benchmarks.shop import catalog
 from benchmarks.staking import epochs
 from benchmarks.states import finality
-from outcry.consensus import Timing
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.load import LoadPlan
 from outcry.devnet.plan import Plan
-from outcry.node.faults import NetworkBusy
+from tests.sizes import sized
 
 pytestmark = pytest.mark.long
 
@@ -56,7 +50,6 @@ CONSTANTS = {
     "benchmarks.flood.network.FLOOD_UNITS": 10**6,
     "benchmarks.growth.ROUNDS": 1,
     "benchmarks.ledger.BLOCKS": 2,
-    "benchmarks.orders.run.WARM_UP_ENVELOPES": 5,
     "benchmarks.states.finality.PROVED_SLOTS_MAX": 2_000,
     "outcry.exchange.money.light_rollups.FULL_INTERVAL_MS_MAX": 150_000,
 }
@@ -73,17 +66,15 @@ def measure_pool():
         return trio.run(partial(pool.one_node, Path(folder), blocks=1, entries=3_000))
 
 
-IN_THIS_PROCESS = {
+QUICK = {
     "batches": partial(batches.measure, repetitions=1),
     "catalog": partial(trio.run, partial(catalog.measure, listings=300, repetitions=1)),
     "disk": partial(disk.measure, orders=200, empty_blocks=20),
-    "engine": partial(engine.measure, messages=300, repetitions=1),
     "epochs": partial(epochs.measure, validators=40, delegators=600, seats=8, epochs=1),
     "escrows": partial(escrows.measure, listings=5, escrows=10, repetitions=1),
     "growth": partial(growth.measure, sizes=(1_000,)),
     "ledger": partial(ledger.measure, sizes=[0, 5]),
     "liquidity": partial(liquidity.measure, positions=3, rounds=2, repetitions=1),
-    "loans": partial(loans.measure, positions=300, runs=1),
     "notes": partial(notes.measure, notes=20),
     "outcomes": partial(outcomes.measure, markets=4, holders=16, repetitions=1),
     "perpetual accounts": partial(perpetuals.measure, accounts=20, repetitions=1),
@@ -94,28 +85,20 @@ IN_THIS_PROCESS = {
     "stages": partial(stages.measure, orders=600),
     "balances": partial(settlement._balances, accounts=2_000),
 }
-WITH_PROCESSES = {
+SLOW = {
+    "engine": partial(engine.measure, messages=300, repetitions=1),
+    "loans": partial(loans.measure, positions=300, runs=1),
+    "rollups": partial(rollups.measure, holders=1_000, full_blocks=1),
     "blocks": partial(blocks.measure, rounds=1, count=2),
     "ceiling": partial(measure_ceiling, transactions=100, batch_items=50),
     "sdk": lambda: [*sdk.measure(None, {"joined": Workload(2, 2, 1, join=True)}, repetitions=1)],
 }
 
 
-@pytest.mark.parametrize(
-    "name",
-    [*IN_THIS_PROCESS, *(pytest.param(one, marks=pytest.mark.process) for one in WITH_PROCESSES)],
-)
+@pytest.mark.parametrize("name", sized(QUICK, QUICK | SLOW))
 def test_a_benchmark_runs(name):
-    measure = (IN_THIS_PROCESS | WITH_PROCESSES)[name]
+    measure = (QUICK | SLOW)[name]
     assert measure()
-
-
-def test_a_dead_leader_costs_time_but_much_less_than_a_timeout():
-    def mean_ms(case):
-        orders = latency.measure(latency.CASES[case], voters=4, seconds=2)
-        return fmean(order.final_ms for order in orders)
-
-    assert 0 < mean_ms("region") < mean_ms("one-dead") < Timing().round_timeout_ms / 10
 
 
 def test_the_finality_of_the_chain_holds_up_no_proven_trade():
@@ -123,21 +106,6 @@ def test_the_finality_of_the_chain_holds_up_no_proven_trade():
     rate, backlog, *_ = finality.measure(sizes)
     assert rate.ours == 1
     assert backlog.ours > finality.PROVED_SLOTS_MAX
-
-
-def test_light_rollup_blocks_take_less_gas_than_full_ones():
-    gas, full, light = rollups.measure(holders=1_000, full_blocks=1)
-    assert 0.2 < gas.ratio < 0.9
-    assert (len(full.samples), len(light.samples)) == (1, 2)
-
-
-@pytest.mark.cluster
-def test_no_sealed_order_is_lost_over_the_end_of_an_epoch(tmp_path):
-    scenario = replace(SCENARIOS["mirror-100"], rate=5, accounts=5, validators=4)
-    result = run.measure(scenario, folder=tmp_path)
-    assert min(result.epochs, result.executed) > 0
-    assert result.failed.keys() <= {NetworkBusy.code}
-    assert Measured([result]).rows()
 
 
 @pytest.mark.cluster

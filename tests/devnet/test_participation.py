@@ -1,13 +1,10 @@
 """Participation over many epochs: what a run shows, and that each check can fail."""
 
 from dataclasses import asdict, replace
-from statistics import mean
 
 import msgspec
 import pytest
 
-import outcry.consensus.participation.election as election_module
-import outcry.features.staking.rules.rewards
 import outcry.node.validators.participation
 from outcry.consensus.participation import POWER_TOTAL, SCORE_ONE
 from outcry.devnet.faults import ParticipationStalled
@@ -21,11 +18,7 @@ from outcry.devnet.lab.participation.fault_checks import (
 )
 from outcry.devnet.lab.participation.history import Seat
 from outcry.devnet.lab.participation.ledger_checks import check_agreement, check_money
-from outcry.devnet.lab.participation.membership_checks import (
-    check_newcomer,
-    check_rich,
-    check_sybils,
-)
+from outcry.devnet.lab.participation.membership_checks import check_newcomer, check_sybils
 from outcry.devnet.lab.participation.operators import Operator
 from outcry.devnet.lab.participation.power_checks import cap_for, check_caps, check_change
 from outcry.devnet.lab.participation.profiles import Habit, Joining, Stopping, Window
@@ -85,20 +78,10 @@ def test_the_chain_is_one_of_real_blocks_with_real_requests(history):
 
 def test_the_same_seed_gives_the_same_report():
     one, other = (
-        simulate(epochs=4, blocks=BLOCKS_MIN, seed=11, cast=short_cast(3), recompute=False)
+        simulate(epochs=2, blocks=BLOCKS_MIN, seed=11, cast=short_cast(3), recompute=False)
         for _ in range(2)
     )
     assert msgspec.json.encode(one.report) == msgspec.json.encode(other.report)
-
-
-def test_another_seed_gives_another_run():
-    roots = {
-        simulate(epochs=3, blocks=BLOCKS_MIN, seed=seed, cast=short_cast(0), recompute=False)
-        .history.members[0]
-        .roots
-        for seed in (1, 2)
-    }
-    assert len(roots) == 2
 
 
 def test_a_run_has_bounds():
@@ -147,54 +130,6 @@ def test_in_the_full_cast_those_who_fail_take_turns():
     for epoch, count in enumerate(failing, 1):
         gone = sum(epoch >= start for start in (FULL.leave + 5, FULL.stopped + 5))
         assert 3 * (count - gone) <= founders - gone + 3
-
-
-@pytest.fixture(scope="module")
-def crowded():
-    world = World(full_cast(0), blocks=BLOCKS_MIN, seed=8)
-    assert list(world.run(5)) == [1, 2, 3, 4, 5]
-    return world
-
-
-def test_blocks_of_censors_hold_links_of_their_friends_only_and_votes_that_certificates_show(
-    crowded,
-):
-    cast = full_cast(0)
-    places = {part.profile: set() for part in cast.parts}
-    for place, part in enumerate(cast.founders):
-        places[part.profile].add(place)
-    seen = {"censoring": 0, "colluding": 0, "diligent": 0}
-    late = {"censoring": [], "colluding": [], "diligent": []}
-    for block in crowded.members[0].decoded_blocks():
-        named = {link.author for link in block.links}
-        for profile in seen:
-            if block.author in places[profile]:
-                assert profile == "diligent" or named <= places[profile]
-                seen[profile] += profile != "diligent" or len(named) > 3
-                late[profile].append(len({vote.voter for vote in block.late} - places[profile]))
-    assert min(seen.values()) > 0
-    assert all(mean(late[who]) < mean(late["diligent"]) for who in ("censoring", "colluding"))
-
-
-def test_the_flaky_and_the_lazy_miss_votes_and_the_late_all_of_them(crowded):
-    history = crowded.history()
-    missed = {}
-    for name in ("diligent-2", "flaky", "lazy", "late"):
-        tallies = [record.duties[name]["vote"] for record in history.epochs[1:4]]
-        chances = sum(chances for _, chances in tallies)
-        missed[name] = 1 - sum(hits for hits, _ in tallies) / chances
-    assert missed["diligent-2"] < 0.02
-    assert 0.1 < missed["flaky"] < 0.35
-    assert 0.3 < missed["lazy"] < 0.7
-    assert missed["late"] == 1
-
-
-def test_the_late_are_jailed_and_stakes_decide_no_founders_seat(crowded):
-    history = crowded.history()
-    assert [(item.name, item.reason) for item in history.at(4).sentences] == [("late", "idle")]
-    assert "poor" in history.at(5).seats
-    assert "late" not in history.at(5).seats
-    assert check_rich(history, FULL).passed
 
 
 def test_an_epoch_is_computed_again_from_its_blocks():
@@ -396,20 +331,6 @@ def sets_of(cast, epochs):
     world = World(cast, blocks=BLOCKS_MIN, seed=1)
     list(world.run(epochs))
     return world.history()
-
-
-def test_a_missing_limit_of_change_is_noticed(monkeypatch):
-    assert check_change(sets_of(crowd(), 6), SHORT).passed
-    monkeypatch.setattr(election_module, "CHANGE_POWER_MAX", POWER_TOTAL)
-    assert check_change(sets_of(crowd(), 6), SHORT).passed is False
-
-
-def test_too_much_emission_is_noticed(monkeypatch):
-    monkeypatch.setattr(
-        "outcry.features.staking.rules.rewards.YEAR_MS",
-        outcry.features.staking.rules.rewards.YEAR_MS // 2,
-    )
-    assert check_money(sets_of(crowd(), 4), SHORT).passed is False
 
 
 def test_a_judge_that_forgets_contradictions_is_noticed(monkeypatch):

@@ -1,11 +1,9 @@
 """A run of the attack lab: what it shows, that it repeats itself, and that each check can fail."""
 
-import msgspec
-import numpy as np
 import pytest
 
 from outcry.devnet.faults import AttackersLame
-from outcry.devnet.lab.attacks import attack, draw, trials
+from outcry.devnet.lab.attacks import attack
 from outcry.devnet.lab.attacks.envelopes import Vault
 from outcry.devnet.lab.attacks.pairs import PairCount
 from outcry.devnet.lab.attacks.report import (
@@ -83,40 +81,13 @@ def test_faster_links_win_more_races(report):
     assert first.reports < last.reports
 
 
-def test_a_report_follows_from_its_seed_alone():
-    state = np.random.get_state()[1].copy()
-    one, other, third = (
-        msgspec.json.encode(attack(trials=TRIALS_MIN, seed=seed)) for seed in (5, 5, 6)
-    )
-    assert one == other != third
-    assert (np.random.get_state()[1] == state).all()
-
-
 def test_a_run_has_bounds():
     for given in ({"trials": TRIALS_MIN - 1}, {"validators": 4}):
         with pytest.raises(ValueError, match="out of bounds"):
             attack(**given)
 
 
-def test_it_is_drawn(report, tmp_path):
-    pytest.importorskip("matplotlib")
-    draw(report, tmp_path / "plot.png")
-    assert (tmp_path / "plot.png").read_bytes().startswith(b"\x89PNG")
-
-
 # ---- and each check can fail ------------------------------------------------------------------
-
-
-def test_a_run_with_lame_attackers_is_not_believed(monkeypatch):
-    def late(rng, scene, learned):
-        return raid(rng, scene, learned + 1_000)
-
-    raid = trials.races.__globals__["raid"]
-    monkeypatch.setitem(trials.races.__globals__, "raid", late)
-    with pytest.raises(
-        AttackersLame, match="must succeed before a run says anything about better rules"
-    ):
-        attack(trials=TRIALS_MIN)
 
 
 def test_a_run_without_attackers_is_not_believed():

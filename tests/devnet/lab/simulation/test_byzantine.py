@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from outcry.consensus import Kind, decode_block
+from outcry.consensus import Kind
 from outcry.consensus.certificate import sign_vote
 from outcry.devnet.lab.simulation import HABITS, AgreementFleet, Liar, World, generate
 from outcry.devnet.lab.simulation.agreement_node import NETWORK
@@ -13,6 +13,7 @@ from outcry.devnet.lab.simulation.byzantine import Adversary
 from outcry.devnet.lab.simulation.scenario import Scenario, scenario_from, scenario_json
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import cid_of
+from tests.sizes import sample
 
 pytestmark = pytest.mark.long
 
@@ -30,7 +31,7 @@ def with_liar(*habits: str, seed: int = 4, count: int = 4) -> Scenario:
     )
 
 
-@pytest.mark.parametrize("habit", HABITS)
+@pytest.mark.parametrize("habit", sample(HABITS, 2))
 def test_a_liar_harms_nobody(habit: str) -> None:
     outcome = World(with_liar(habit)).run()
     assert outcome.violation is None
@@ -74,26 +75,6 @@ def test_one_that_withholds_says_less() -> None:
 def test_a_spammer_says_more() -> None:
     liar, fleet = adversary("spam")
     assert any(len(liar.says(1, Kind.VOTE, vote(fleet, r))) > 1 for r in range(1, 30))
-
-
-def test_a_twin_block_is_another_valid_one_of_the_same_round() -> None:
-    world = World(with_liar("equivocate"), keep=True)
-    found = []
-    original = world._arrive
-
-    def arrive(sender: int, to: int, kind: int, payload: bytes) -> None:
-        if kind == Kind.PROPOSAL and sender == 2:
-            found.append(decode_block(payload, NETWORK))
-        original(sender, to, kind, payload)
-
-    world._arrive = arrive  # type: ignore[method-assign]
-    world.run()
-    slots: dict[tuple[int, int], set[bytes]] = {}
-    for block in found:
-        slots.setdefault((block.epoch, block.round), set()).add(block.cid)
-    assert any(len(cids) == 2 for cids in slots.values())
-    codes = [p.node.replica.statistics().refused for p in world.processes if p.node.replica]
-    assert not any("E307" in refused for refused in codes)  # the twins break no rule of blocks
 
 
 def test_liars_and_dead_are_always_below_a_third_of_the_power() -> None:

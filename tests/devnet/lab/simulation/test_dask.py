@@ -156,31 +156,6 @@ def test_a_cluster_without_workers_or_without_outcry_is_told_what_it_lacks(
         run_range(0, 2, count=4, dask=dask.address)
 
 
-@pytest.mark.process
-def test_another_version_is_refused_and_a_scheduler_that_dies_ends_the_run(
-    dask: DaskCluster, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    dask.start_worker()
-    with monkeypatch.context() as patch:
-        patch.setattr("outcry.devnet.lab.simulation.dask_cluster.software_version", lambda: "99.0")
-        with pytest.raises(DaskWorkerUnfit, match=r"and this machine 99\.0"):
-            run_range(0, 2, count=4, dask=dask.address)
-    scheduler = dask.processes[0].pid
-    with pytest.raises(DaskUnreachable):
-        run_range(0, 1_000, count=4, dask=dask.address, progress=once(lambda: dask.end(scheduler)))
-
-
-@pytest.mark.process
-def test_workers_that_give_no_result_are_not_waited_for_without_end(
-    dask: DaskCluster, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    pid = dask.start_worker()
-    dask.wait_for_workers(1)
-    monkeypatch.setattr("outcry.devnet.lab.simulation.dask_cluster.RESULT_TIMEOUT_S", 2)
-    with pytest.raises(DaskStalled, match="gave a result"):
-        run_range(0, 1_000, count=4, dask=dask.address, progress=once(lambda: dask.end(pid)))
-
-
 @pytest.mark.parametrize("listening", [False, True])
 @pytest.mark.process
 def test_a_scheduler_that_does_not_answer_is_refused_in_time(

@@ -249,6 +249,7 @@ def test_nonsense_that_was_asked_for_is_taken_because_a_batch_holds_it(cluster):
     assert node.envelopes_of((name,)) == [wire]
 
 
+@pytest.mark.long
 def test_epochs_end_and_the_network_goes_on():
     made = Cluster(epoch_ms=300)
     made.fund()

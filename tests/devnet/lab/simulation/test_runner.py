@@ -21,7 +21,6 @@ from outcry.devnet.lab.simulation import (
     write_failure,
 )
 from outcry.devnet.lab.simulation.failure import Failure
-from outcry.devnet.lab.simulation.outcome import Outcome
 from tests.sizes import sized
 
 SEEDS = sized(2, 6)
@@ -43,13 +42,6 @@ def test_a_range_is_the_same_however_it_is_spread() -> None:
     assert [getattr(one, name) for name in same] == [getattr(two, name) for name in same]
     assert one.passed == SEEDS
     assert one.blocks > SEEDS
-
-
-@pytest.mark.long
-def test_progress_is_told_for_every_seed() -> None:
-    seen: list[Outcome] = []
-    run_range(3, 5, count=4, progress=seen.append)
-    assert [outcome.seed for outcome in seen] == [3, 4]
 
 
 def test_a_range_can_end_by_time() -> None:

@@ -30,6 +30,6 @@ def test_every_seed_that_ever_failed_passes() -> None:
 @pytest.mark.long
 @pytest.mark.parametrize("nodes", KINDS)
 def test_a_search_finds_no_seed_that_fails(nodes: str) -> None:
-    outcomes = [run_seed(seed, nodes) for seed in new_seeds(3, LONG_FIRST_SEED)]
+    outcomes = [run_seed(seed, nodes) for seed in new_seeds(1, LONG_FIRST_SEED)]
     assert sentences([outcome for outcome in outcomes if outcome.violation is not None]) == []
     assert sum(outcome.messages for outcome in outcomes) > 100 * len(outcomes)

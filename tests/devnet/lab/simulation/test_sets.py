@@ -121,9 +121,7 @@ def test_who_computes_a_set_late_takes_the_one_that_was_agreed_on() -> None:
     assert places(world, 2) == [0, 1, 2, 3, 4]
 
 
-@pytest.mark.parametrize(
-    "point", sized(["effects", "torn"], ["now", "effects", "lost", "torn", "behind"])
-)
+@pytest.mark.parametrize("point", sized(["torn"], ["now", "effects", "lost", "torn", "behind"]))
 def test_blackouts_around_the_end_of_an_epoch_are_survived(point: str) -> None:
     everybody = tuple(range(6))
     blackouts = [
@@ -166,17 +164,17 @@ def test_one_that_missed_its_own_leaving_asks_for_blocks(monkeypatch: pytest.Mon
 # Liars
 
 
-@pytest.mark.parametrize("habit", SET_HABITS)
+@pytest.mark.parametrize("habits", sized([SET_HABITS], [(habit,) for habit in SET_HABITS]))
 @pytest.mark.parametrize("index", sized([0], [0, 5]))
-def test_a_liar_about_sets_harms_nobody(habit: str, index: int) -> None:
-    outcome = World(changing(liars=(Liar(index, (habit,)),))).run()
+def test_a_liar_about_sets_harms_nobody(habits: tuple[str, ...], index: int) -> None:
+    outcome = World(changing(liars=(Liar(index, habits),))).run()
     assert outcome.violation is None
     assert outcome.set_changes > 2
     assert outcome.executed > 20
 
 
 def test_two_votes_on_sets_are_evidence() -> None:
-    world = World(changing(liars=(Liar(2, ("split-sets",)),)))
+    world = World(changing(liars=(Liar(2, ("split-sets",)),), heal_ms=3 * EPOCH_MS))
     assert world.run().violation is None
     slots = set()
     for process in world.processes:
@@ -185,12 +183,13 @@ def test_two_votes_on_sets_are_evidence() -> None:
     assert slots == {Slot.SET}
 
 
-@pytest.mark.parametrize("index", [2, 5])
+@pytest.mark.parametrize("index", sized([5], [2, 5]))
 def test_votes_of_one_that_has_left_end_no_process(index: int) -> None:
     """They come from a place that is vacant, or beyond the last one that is held."""
     left = tuple(0 if node == index else 84 for node in range(6))
     rows = ((84,) * 6, left, left)
-    outcome = World(changing(powers=rows, liars=(Liar(index, ("intrude",)),))).run()
+    liar = Liar(index, ("intrude",))
+    outcome = World(changing(powers=rows, liars=(liar,), heal_ms=3 * EPOCH_MS)).run()
     assert outcome.violation is None
     assert outcome.set_changes == 1
 

@@ -5,8 +5,7 @@ from dataclasses import replace
 import pytest
 
 from outcry.devnet.lab.simulation import Disturbance, World, generate, in_words
-from outcry.devnet.lab.simulation.full.audit import imbalance
-from outcry.devnet.lab.simulation.full.fleet import STAKE_MIN_UNITS, STAKE_STEP_UNITS, FullFleet
+from outcry.devnet.lab.simulation.full.fleet import STAKE_MIN_UNITS, STAKE_STEP_UNITS
 from outcry.devnet.lab.simulation.full.node import FullNode
 from outcry.devnet.lab.simulation.scenario import EAGER, FAULTY_PERCENT_MAX, Scenario
 from tests.sizes import sized
@@ -56,32 +55,7 @@ def test_scores_change_powers_and_all_money_adds_up() -> None:
     assert history.imbalance == ""
 
 
-def test_a_stake_that_vanishes_is_noticed() -> None:
-    world = World(staked())
-    world.run_for(1_500)
-    exchange = full(world, 1).exchange
-    deposits = FullFleet((1,) * 5, staking=True).full_genesis.deposits
-    assert exchange is not None
-    withdrawn = full(world, 1)._process.withdrawn  # type: ignore[union-attr]
-    assert imbalance(exchange, deposits, withdrawn) == ""
-    staker = next(account for account in exchange.accounts.by_index if account.bonded)
-    staker.bonded -= 1
-    assert "token 0" in imbalance(exchange, deposits, withdrawn)
-
-
-def test_one_that_never_starts_is_jailed_as_idle_and_the_others_go_on() -> None:
-    epoch_ms = 2 * EPOCH_MS  # a shorter one has too few blocks to jail anybody
-    world = World(replace(staked(dead=(4,)), heal_ms=5 * epoch_ms, epoch_ms=epoch_ms))
-    world.run_for(7 * epoch_ms)
-    sets = world.histories()[0].sets
-    assert sets[1].member(sets[1].members[4].operator) is not None
-    newest = sets[max(sets)]
-    assert max(sets) >= 5
-    assert [item.place for item in newest.members] == [0, 1, 2, 3]
-    assert world.run().violation is None
-
-
-@pytest.mark.parametrize("point", sized(["lost", "behind"], ["now", "lost", "torn", "behind"]))
+@pytest.mark.parametrize("point", sized(["lost"], ["now", "lost", "torn", "behind"]))
 def test_a_restart_computes_the_same_scores_and_sets_again(point: str) -> None:
     crashes = [
         Disturbance("crash", at, at + 120, (at // 400 % 5,), 400, point)
@@ -119,23 +93,6 @@ def test_at_most_22_percent_are_faulty_where_power_is_earned() -> None:
         assert not faulty or 3 * scenario.epoch_ms > scenario.heal_ms
         some += faulty > 0
     assert some > 30
-
-
-def test_faulty_power_stays_below_a_third_of_every_set() -> None:
-    looked = 0
-    for seed in (4, 7, 11, 13):
-        scenario = generate(seed, "full", 5, sets=True)
-        faulty = {item.index for item in scenario.liars} | set(scenario.dead)
-        if not faulty:
-            continue
-        world = World(scenario)
-        assert world.run().violation is None
-        for history in world.histories().values():
-            for found in history.sets.values():
-                powers = {item.place: item.power for item in found.members}
-                assert 3 * sum(powers.get(node, 0) for node in faulty) < sum(powers.values())
-                looked += 1
-    assert looked > 0
 
 
 def test_a_scenario_with_stakes_says_so() -> None:

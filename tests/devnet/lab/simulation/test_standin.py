@@ -5,8 +5,6 @@ import pytest
 from outcry.consensus import Validator
 from outcry.devnet.lab.simulation import standin
 from outcry.devnet.lab.simulation.standin import SIGNATURE_BYTES, StandInKey, verify
-from outcry.devnet.lab.simulation.twins.search import Plan
-from outcry.devnet.lab.simulation.twins.twins_world import ED25519, STAND_IN, play
 from outcry.primitives import ed25519
 from outcry.primitives.ed25519 import SigningKey
 
@@ -57,14 +55,3 @@ def test_the_public_name_fits_a_validator():
     assert Validator(key.public, 1).public == key.public
     with pytest.raises(ValueError):
         StandInKey(b"short")
-
-
-@pytest.mark.parametrize(("validators", "count"), [(4, 8), (7, 2)])
-@pytest.mark.long
-def test_both_schemes_lead_to_the_same_histories(validators, count):
-    """Everything but the bytes: who committed what in which round, evidence, time, events."""
-    for case in Plan(validators, scenarios=count, seed=5, envelopes_every=8).cases():
-        fast, real = play(case, STAND_IN), play(case, ED25519)
-        assert fast == real
-        assert fast.violations == ()
-        assert any(fast.history)

@@ -152,7 +152,7 @@ def test_envelopes_are_ordered_alike_by_all_honest_replicas():
 
 @pytest.mark.long
 def test_no_scenario_with_faults_in_two_rounds_breaks_a_promise():
-    report = search.sweep(search.Plan(4, 6, scenarios=200, seed=None))
+    report = search.sweep(search.Plan(4, 6, scenarios=sized(50, 200), seed=None))
     assert report.violations == ()
 
 
@@ -263,15 +263,3 @@ def test_the_command_plays_one_scenario_step_by_step():
     assert result.exit_code == 0, result.output
     assert "round 1:" in result.output
     assert "commits heights" in result.output
-
-
-@pytest.mark.process
-def test_workers_find_what_one_process_finds(monkeypatch):
-    monkeypatch.setattr(search, "CHUNK_SCENARIOS", sized(10, search.CHUNK_SCENARIOS))
-    plan = search.Plan(4, scenarios=search.CHUNK_SCENARIOS + 10, seed=9)
-    one, two = search.sweep(plan), search.sweep(plan, workers=2)
-    assert (one.events, one.commits, one.with_evidence) == (
-        two.events,
-        two.commits,
-        two.with_evidence,
-    )

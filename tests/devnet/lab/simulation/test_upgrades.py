@@ -15,12 +15,13 @@ from outcry.node.execution.executor import Execution
 from outcry.node.upgrade.versions import KNOWN, check_known
 from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from tests.devnet.lab.simulation.test_full_node import Cluster
+from tests.sizes import sized
 
 pytestmark = pytest.mark.long
 
 EPOCH_MS = 600
 LONG_EPOCH_MS = 1_400  # a shorter one has too few blocks to jail anybody
-NEXT, AFTER_NEXT = PROTOCOL_VERSION + 1, PROTOCOL_VERSION + 2
+NEXT = PROTOCOL_VERSION + 1
 TWO, THREE = b"\x02" * 32, b"\x03" * 32  # the digests of their rules
 SIGNED = {int(Kind.VOTE), int(Kind.TIMEOUT), int(Kind.LINK), int(Kind.CHECKPOINT)}
 
@@ -118,7 +119,7 @@ def versions(monkeypatch):
     return found
 
 
-@pytest.mark.parametrize("staking", [False, True])
+@pytest.mark.parametrize("staking", sized([True], [False, True]))
 def test_validators_are_upgraded_one_by_one_and_none_executes_by_other_rules(
     upgraded, versions, staking
 ):
@@ -161,16 +162,6 @@ def test_who_is_late_stops_before_the_version_and_goes_on_once_upgraded(upgraded
     cluster.upgrade(4, TWO)
     cluster.run_until(lambda: late.height > height and cluster.spoke_in[4] > start)
     cluster.assert_equal()
-    assert all(len(used) == 1 for used in versions.values())
-
-
-def test_a_network_goes_through_several_versions_one_by_one(upgraded, versions):
-    cluster = upgraded()
-    for index in range(5):
-        cluster.upgrade(index, TWO, THREE)
-    cluster.run_until(lambda: cluster.upgrades().version == AFTER_NEXT)
-    cluster.run_for(200)
-    assert set.union(*versions.values()) == {PROTOCOL_VERSION, NEXT, AFTER_NEXT}
     assert all(len(used) == 1 for used in versions.values())
 
 

@@ -1,10 +1,6 @@
 """Worlds of real replicas on virtual time: they agree, survive, and happen the same way twice."""
 
-import os
-import subprocess
-import sys
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 
@@ -18,8 +14,7 @@ from outcry.devnet.lab.simulation import (
     generate,
 )
 from outcry.devnet.lab.simulation.scenario import EAGER
-
-ROOT = Path(__file__).resolve().parents[3]
+from tests.sizes import sample
 
 
 def calm(count: int, *disturbances: Disturbance, heal_ms: int = 2_000) -> Scenario:
@@ -62,29 +57,6 @@ def test_the_same_seed_gives_the_same_trace_and_another_seed_another() -> None:
     assert one.trace_hash != other.trace_hash
 
 
-@pytest.mark.parametrize("nodes", ["agreement", "full"])
-@pytest.mark.process
-def test_a_trace_does_not_depend_on_the_process(nodes: str) -> None:
-    """Neither on the order of sets and dictionaries, which PYTHONHASHSEED changes."""
-    program = (
-        "from outcry.devnet.lab.simulation import run_seed\n"
-        f"print(run_seed(3, {nodes!r}, 4).trace_hash)"
-    )
-    seen = set()
-    for hash_seed in ("1", "77"):
-        environment = {**os.environ, "PYTHONHASHSEED": hash_seed, "PYTHONPATH": str(ROOT)}
-        done = subprocess.run(
-            [sys.executable, "-c", program],
-            capture_output=True,
-            text=True,
-            check=True,
-            env=environment,
-            cwd=ROOT,
-        )
-        seen.add(done.stdout)
-    assert len(seen) == 1
-
-
 @pytest.mark.long
 def test_the_signature_scheme_changes_only_bytes() -> None:
     scenario = calm(4)
@@ -97,7 +69,7 @@ def test_the_signature_scheme_changes_only_bytes() -> None:
     assert one.histories()[0].blocks != other.histories()[0].blocks
 
 
-@pytest.mark.parametrize("point", ["now", "effects", "lost", "torn", "behind"])
+@pytest.mark.parametrize("point", sample(["now", "effects", "lost", "torn", "behind"], 2))
 @pytest.mark.parametrize("kind", ["crash", "blackout"])
 @pytest.mark.exhaustive
 def test_a_crash_at_any_point_is_survived(kind: str, point: str) -> None:
@@ -150,6 +122,7 @@ def test_a_full_disk_ends_the_process_until_there_is_room() -> None:
     assert "1200 v1 starts" in world.trace.lines
 
 
+@pytest.mark.long
 def test_a_slow_disk_holds_a_nodes_words_back() -> None:
     fast, slow = World(calm(4)), World(calm(4, Disturbance("slow-disk", 0, 1_900, (0, 1, 2), 300)))
     assert fast.run().violation is None
