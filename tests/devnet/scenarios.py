@@ -8,7 +8,6 @@ from contextlib import asynccontextmanager
 import trio
 
 from outcry.client import Trader, Wallet
-from outcry.devnet.load import run_load
 from outcry.devnet.steering import steer
 
 WAIT_S = 120
@@ -46,17 +45,6 @@ async def funded(cluster, number, node="v0"):
         await trader.wait_credited(await trader.deposit("USD", "1000"))
         await trader.confirm(await trader.authorize())
         yield trader
-
-
-async def start_load(cluster, genesis, plan, reports, task_status):
-    """For `nursery.start`, which returns when orders flow: funding their accounts takes any time.
-    The load's report is added to `reports`."""
-
-    def told(message):
-        if message.startswith("sending"):
-            task_status.started()
-
-    reports.append(await run_load(cluster.state, genesis, plan, told))
 
 
 async def good(viewer, market, mark=None):

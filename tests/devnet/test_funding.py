@@ -7,6 +7,7 @@ from outcry.devnet.faults import DemoFailed
 from outcry.devnet.funding import authorize, load_accounts
 
 
+@pytest.mark.long
 async def test_a_key_of_an_account_without_money_ends_the_load(outcry_node):
     accounts = load_accounts(outcry_node.genesis, 1)
     async with httpx.AsyncClient(trust_env=False) as http:

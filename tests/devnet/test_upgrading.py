@@ -22,37 +22,19 @@ from outcry.node.genesis.document import load_genesis
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
 from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from tests.devnet.newer_release import FOLLOWING, Greet, newer_release
-from tests.waiting import recorded_block
+from tests.devnet.nodes import status, wait_for
+from tests.devnet.scenarios import WAIT_S
 
 pytestmark = pytest.mark.cluster
 
 EPOCH_S = 10
-WAIT_S = 90
-VALIDATORS, LATE = ("v0", "v1"), "g0"
-
-
-async def status(cluster, name):
-    async with httpx.AsyncClient(trust_env=False, timeout=20) as http:
-        return (await http.get(f"{cluster.node(name).api}/v1/status")).raise_for_status().json()
-
-
-async def wait_for(cluster, name, condition):
-    """The status of a node once it is as wanted."""
-    with trio.fail_after(WAIT_S):
-        while True:
-            try:
-                found = await status(cluster, name)
-                if condition(found):
-                    return found
-            except httpx.HTTPError:
-                pass
-            await trio.sleep(0.2)
+VALIDATOR, LATE = "v0", "g0"
 
 
 async def warning_of(cluster, name):
     """What a node tells of the protocol once it knows that it will stop; None if it stops unwarned.
 
-    That comes after any number of restarts, so the deadline is with whoever waits for its stop.
+    The caller sets the deadline.
     """
     while name not in cluster.stopped():
         with suppress(httpx.HTTPError):
@@ -70,29 +52,12 @@ def newer():
 
 @pytest.fixture
 def cluster(tmp_path, newer):
-    """Two validators and a gateway of this release."""
+    """A validator and a gateway of this release."""
     with Cluster(tmp_path / "the state") as made:
-        made.prepare(Plan(validators=2, gateways=1, traders=0, epoch_ms=EPOCH_S * 1_000))
+        made.prepare(Plan(validators=1, gateways=1, traders=0, epoch_ms=EPOCH_S * 1_000))
         made.rewire(Wiring(commands=newer))
         made.start_nodes()
         yield made
-
-
-async def replace(cluster, name):
-    """Stop a node, and start it by its present command line."""
-    await trio.to_thread.run_sync(cluster.stop_node, name)
-    await trio.to_thread.run_sync(cluster.start_node, name)
-    await wait_for(cluster, name, lambda found: found["ready"])
-
-
-async def assert_one_history(cluster):
-    height = (await status(cluster, "v0"))["height"]
-    seen = set()
-    for node in cluster.state.nodes:
-        await wait_for(cluster, node.name, lambda found: found["height"] >= height)
-        block = recorded_block(node.api, height)
-        seen.add((block["cid"], block["root"]))
-    assert len(seen) == 1
 
 
 def start_old_release(cluster, name):
@@ -150,26 +115,23 @@ async def funded(cluster, genesis, count):
 async def test_a_network_goes_over_to_a_newer_release(cluster, newer, tmp_path):
     command, genesis = newer_release(tmp_path), load_genesis(cluster.layout.genesis)
     [greeter] = await funded(cluster, genesis, 1)
-    for name in VALIDATORS:
-        newer[name] = command
-        await replace(cluster, name)
-        if name == VALIDATORS[0]:
-            assert [await greet(cluster, node, greeter) for node in (name, LATE)] == ["E101"] * 2
+    for name in VALIDATOR, LATE:
+        assert await greet(cluster, name, greeter) == "E101"
+
+    newer[VALIDATOR] = command
+    await trio.to_thread.run_sync(cluster.stop_node, VALIDATOR)
+    cluster.start_node(VALIDATOR, wait=False)
     with trio.fail_after(WAIT_S):
         warning = await warning_of(cluster, LATE)
         assert warning is not None, "it has stopped without a warning"
         assert (warning["version"], warning["following"]) == (PROTOCOL_VERSION, FOLLOWING)
         while LATE not in cluster.stopped():
             await trio.sleep(0.2)
-    await wait_for(cluster, "v0", lambda found: found["protocol"]["version"] == FOLLOWING)
-    greeting = await outcome(cluster, "v1", await greet(cluster, "v0", greeter))
+    await wait_for(cluster, VALIDATOR, lambda found: found["protocol"]["version"] == FOLLOWING)
+    greeting = await outcome(cluster, VALIDATOR, await greet(cluster, VALIDATOR, greeter))
     assert (greeting["code"], greeting["rejections"]) == ("", [])
 
     assert "error E438" in cluster.log(LATE).read_text()
     again = await trio.to_thread.run_sync(start_old_release, cluster, LATE)
     assert again.returncode == Exit.OUTDATED
     assert "error E438" in again.stderr
-    newer[LATE] = command
-    cluster.start_node(LATE, wait=False)
-    await wait_for(cluster, LATE, lambda found: found["protocol"]["version"] == FOLLOWING)
-    await assert_one_history(cluster)

@@ -58,6 +58,7 @@ def test_a_block_survives_once_it_is_recorded_or_a_restart_has_found_it(tmp_path
 
 
 @needs_linux
+@pytest.mark.long
 def test_a_journal_that_stops_flushing_loses_its_votes_from_then_on(tmp_path):
     path = tmp_path / "journal.db"
     command = [*logging_writes(tmp_path), sys.executable, "-c", VOTE_AND_DIE, path]

@@ -3,10 +3,14 @@
 import random
 from dataclasses import replace
 
+import msgspec
 import pytest
 import trio
 
+from outcry.cli.devnet.chaos import judge
+from outcry.devnet.check import Finding
 from outcry.devnet.cluster import Cluster
+from outcry.devnet.faults import ChaosFailed
 from outcry.devnet.lab.chaos import ChaosPlan, run, run_chaos
 from outcry.devnet.lab.chaos.schedule import PROCESS_KINDS, Kind, Schedule, Step
 from outcry.devnet.plan import Plan
@@ -16,10 +20,12 @@ from tests.devnet.patience import ENDLESS_EPOCH_MS, patient_chaos
 from tests.power.cuts import discard_unflushed, logging_writes, needs_linux
 from tests.sizes import sized
 
+pytestmark = [needs_linux, pytest.mark.cluster, pytest.mark.long]
+
 NAMES = sized(("v0", "v1"), ("v0", "v1", "v2", "v3"))
 EPOCH_MS = sized(ENDLESS_EPOCH_MS, 10_000)
 CYCLES = sized(1, 4)
-CYCLE_S = sized(15, 45)
+CYCLE_S = sized(6, 45)
 
 
 class LosingPower(Cluster):
@@ -50,29 +56,40 @@ class LosingPower(Cluster):
 
 
 def kills_and_cuts(seed, seconds, *_, **__):
-    """A schedule: a power cut, then each process of one validator is killed, and so on."""
+    """A schedule: a power cut. At full size, each process of a validator is killed between two."""
     rng, steps = random.Random(seed), []
     for cycle in range(CYCLES):
-        at_s, victim = cycle * CYCLE_S + rng.uniform(2, 5), rng.choice(NAMES)
+        at_s, victim = cycle * CYCLE_S + rng.uniform(1, 3), rng.choice(NAMES)
         cut = Step(Kind.BLACKOUT, NAMES, at_s, at_s)
-        steps += [cut, *(Step(kind, (victim,), at_s, at_s) for kind in PROCESS_KINDS)]
-        steps += sized([], [cut])  # as soon as the victim is back
+        kills = [Step(kind, (victim,), at_s, at_s) for kind in PROCESS_KINDS]
+        steps += sized([cut], [cut, *kills, cut])
     return Schedule(seed, seconds, 1, 2, tuple(steps))
 
 
-@needs_linux
-@pytest.mark.cluster
-@pytest.mark.long
-def test_nothing_that_was_told_is_lost_and_nothing_is_signed_twice(tmp_path, monkeypatch):
-    monkeypatch.setenv(PROCESSES_VARIABLE, "2")
-    monkeypatch.setattr(run, "make_schedule", kills_and_cuts)
+@pytest.fixture(scope="module")
+def chaos(tmp_path_factory):
+    """The report of a run, and how many writes each of its power cuts has discarded."""
     rate = sized(5, 50)
     plan = ChaosPlan(CYCLES * CYCLE_S / 60, rate=rate, accounts=rate, each_process=True)
     size = Plan(validators=len(NAMES), traders=0, epoch_ms=EPOCH_MS)
-    with LosingPower(tmp_path) as cluster, patient_chaos():
-        report = run_chaos(cluster, size, plan, print, trio.run)
-    print(cluster.discarded, report.orders, *report.findings, sep="\n")
+    with pytest.MonkeyPatch.context() as patch, patient_chaos():
+        patch.setenv(PROCESSES_VARIABLE, "2")
+        patch.setattr(run, "make_schedule", kills_and_cuts)
+        with LosingPower(tmp_path_factory.mktemp("power")) as cluster:
+            return run_chaos(cluster, size, plan, print, trio.run), cluster.discarded
+
+
+def test_nothing_that_was_told_is_lost_and_nothing_is_signed_twice(chaos):
+    report, discarded = chaos
     assert [item for item in report.findings if not item.holds] == []
+    assert (report.whole, report.lost) == (True, 0)
     assert len(report.done) == len(report.schedule.steps)
     assert report.executed >= report.orders.receipts > 0
-    assert any(cluster.discarded)
+    assert any(discarded)
+
+
+def test_a_wrong_finding_is_told_with_the_place_of_the_logs(chaos):
+    report, _ = chaos
+    wrong = msgspec.structs.replace(report, findings=[Finding("v1 has all orders", False, "none")])
+    with pytest.raises(ChaosFailed, match=r"v1 has all orders .*node\.log.*--seed 1"):
+        judge(wrong)

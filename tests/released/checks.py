@@ -13,8 +13,7 @@ from outcry.client import Trader, Viewer
 from outcry.features.notes.client import cache
 from outcry.features.staking.types.queries import STAKES, STAKING
 from outcry.primitives.protocol_versions import PROTOCOL_VERSION
-from tests.devnet.faults.test_recovery import take_out
-from tests.devnet.scenarios import together, until
+from tests.devnet.scenarios import WAIT_S, together, until
 from tests.features.proven.network.rig import trade_finally
 from tests.released.check import facts, lost, stored_facts
 from tests.released.people import belongings
@@ -84,6 +83,12 @@ async def repay_from_a_stored_note(alice: Trader) -> None:
     debt_left, dollars_left = await debt_and_dollars()
     assert debt - debt_left == pytest.approx(repaid.units, rel=0.01)
     assert dollars - dollars_left == repaid.units + repaid.fee
+
+
+async def take_out(trader: Trader) -> None:
+    before = await trader.withdrawals()
+    await trader.confirm(await trader.withdraw("USD", "10"), deadline_s=WAIT_S)
+    assert len(await trader.receive(before=before, deadline_s=WAIT_S)) == 1
 
 
 async def trade_and_withdraw(stored: StoredNetwork) -> None:

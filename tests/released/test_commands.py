@@ -27,6 +27,7 @@ from outcry.storage import Index
 from tests.cli.conftest import outcry, outcry_process  # noqa: F401
 from tests.released.stored_network import RELEASES, contents
 from tests.released.test_migrations import of_last_release, schema
+from tests.sizes import sized
 
 FOLDER = predecessor.predecessor_folder()  # the fixture `outcry` clears the environment
 
@@ -146,6 +147,7 @@ def test_a_node_that_was_killed_while_it_created_its_index_is_a_new_one(node):
 
 @of_last_release
 @pytest.mark.usefixtures("missing")
+@pytest.mark.long
 def test_after_the_handover_a_command_needs_no_predecessor(node, run):
     node.hand_over()
     done = run("storage verify")
@@ -154,6 +156,7 @@ def test_after_the_handover_a_command_needs_no_predecessor(node, run):
 
 
 @pytest.mark.process
+@pytest.mark.parametrize("stored", sized(RELEASES[:1], RELEASES), indirect=True)
 def test_the_predecessor_runs_a_command_and_leaves_an_index_that_opens_whole(
     node,
     outcry_process,  # noqa: F811

@@ -23,12 +23,14 @@ from outcry.settlement.rollups import LAST_ROLLUP, VaultRollup
 from tests.cli.conftest import outcry  # noqa: F401
 from tests.cli.exits.chains import drop_logs
 from tests.released.stored_network import FIRST_RELEASE, RELEASES
+from tests.sizes import sized
 from tests.waiting import wait_until
 
 pytestmark = [pytest.mark.process, pytest.mark.outcry(vault=True)]
 
 USD, DOLLAR = 1, 10**6
 IN_NOTES = 100  # dollars
+RELEASES_WITH_NOTES = sized(RELEASES[-1:], RELEASES[1:])
 
 
 class Network:
@@ -95,7 +97,7 @@ def network(outcry_node, outcry):  # noqa: F811
 
 
 def test_kits_of_the_last_rollup_block_pay_without_any_logs(network, monkeypatch):
-    traders = {revision: network.new_trader() for revision in RELEASES if revision != FIRST_RELEASE}
+    traders = {revision: network.new_trader() for revision in RELEASES_WITH_NOTES}
     for trader in traders.values():
         trader.confirm(trader.shield("USD", IN_NOTES))
     network.post_rollup_block()

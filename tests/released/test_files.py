@@ -97,6 +97,7 @@ def test_a_private_device_knows_its_groups_and_notes(files: Path) -> None:
     assert device(found.to_bytes()).groups == found.groups
 
 
+@pytest.mark.long
 def test_a_backup_of_private_groups_is_restored(files: Path) -> None:
     fresh = Device.create(NETWORK, BOB, b"another".ljust(32), lambda *_: True)
     fresh.restore((files / "private.backup").read_bytes(), WALLET_PASSPHRASE, NOW_MS)

@@ -6,12 +6,12 @@ from pathlib import Path
 import pytest
 import trio
 
-from outcry.client import Lifetime, Trader
+from outcry.client import Lifetime, Trader, Wallet
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.plan import Plan
-from tests.devnet.faults.test_recovery import connected, take_out
-from tests.devnet.scenarios import together
-from tests.devnet.test_upgrading import WAIT_S, assert_one_history, status
+from tests.devnet.nodes import assert_one_history, status
+from tests.devnet.scenarios import WAIT_S, together
+from tests.released.checks import take_out
 from tests.released.stored_network import unpack
 from tests.released.upgrading import upgrade
 
@@ -26,6 +26,11 @@ def cluster(tmp_path: Path) -> Iterator[Cluster]:
     with Cluster(unpack("f3b2682", tmp_path, "halted").folder / "network") as made:
         made.prepare(Plan())
         yield made
+
+
+def connected(cluster: Cluster, number: int):
+    wallet = Wallet.from_hex(cluster.state.traders[number].evm_secret)
+    return Trader.connect(cluster.node(f"v{number}").api, wallet, evm=cluster.state.evm)
 
 
 async def follow_the_volume(trader: Trader) -> None:

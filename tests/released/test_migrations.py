@@ -140,6 +140,7 @@ def old(opener: Opener, stored: StoredNetwork, tmp_path: Path) -> Path:
 
 
 @of_all_files
+@pytest.mark.long
 def test_a_migrated_file_has_the_tables_of_a_new_one(
     opener: Opener, old: Path, tmp_path: Path
 ) -> None:
@@ -358,6 +359,7 @@ def test_the_next_key_goes_on_from_an_older_journal(stored: StoredNetwork, tmp_p
 
 
 @of_last_release
+@pytest.mark.long
 def test_a_look_leaves_old_files_to_the_release_that_wrote_them(
     stored: StoredNetwork, tmp_path: Path
 ) -> None:

@@ -23,7 +23,7 @@ from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 LAUNCHER = Path(__file__).with_name("late_predecessor.py")
 SKIPPED_EPOCHS_MAX = 2 * PROTOCOL_VERSION  # further ones take their full time
 UPGRADE_S_MAX = 900
-POLL_S = 0.3
+POLL_S = 0.5
 ALL_PPM = 1_000_000
 
 
@@ -68,13 +68,13 @@ def _finished_epoch(http: httpx.Client, cluster: Cluster) -> int:
         return http.get(f"{api}/v1/{route}").raise_for_status().json()
 
     try:
+        if ask(cluster.state.nodes[0].api, "validators").get("following") is None:
+            return 0
         statuses = [ask(node.api, "status") for node in cluster.state.nodes]
-        is_elected = ask(cluster.state.nodes[0].api, "validators").get("following") is not None
     except httpx.HTTPError:
         return 0
     epochs = {status["epoch"] for status in statuses}
-    is_finished = is_elected and len(epochs) == 1 and all(map(_has_announced, statuses))
-    return epochs.pop() if is_finished else 0
+    return epochs.pop() if len(epochs) == 1 and all(map(_has_announced, statuses)) else 0
 
 
 def _has_announced(status: dict[str, Any]) -> bool:

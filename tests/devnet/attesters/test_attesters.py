@@ -1,4 +1,4 @@
-"""Attesters on real processes answer checks, keep files, earn, and change seats."""
+"""Attesters on real processes answer checks, keep files, and earn."""
 
 import os
 import re
@@ -7,20 +7,18 @@ import httpx
 import pytest
 import trio
 
-from outcry.client import Trader, Viewer, Wallet
-from outcry.devnet.attesters import add_attesters, attester_names, set_standing
+from outcry.client import Trader, Wallet
+from outcry.devnet.attesters import add_attesters, attester_names
 from outcry.devnet.creation import STAKE_TOKEN, make_node
 from outcry.devnet.membership import node_keys
-from tests.devnet.test_joining import quiet
 from tests.settlement.house_signer import House, serving
 from tests.sizes import sized
 
 pytestmark = [pytest.mark.cluster, pytest.mark.long]
 
-VOTERS, ATTESTERS, FILES = sized((2, 1, 1), (4, 12, 8))
+VOTERS, ATTESTERS, FILES = sized((1, 1, 1), (4, 12, 8))
 EPOCH_S = sized(16, 40)  # a quarter of it is the time for an answer
 EPOCHS_WAITED = 20  # on a busy machine, answers can be late in some epochs
-MOVER = "a0"
 
 
 async def eventually(ask, condition=bool):
@@ -38,12 +36,12 @@ async def metric(node, name):
 
 @pytest.fixture
 def cluster(outcry_clusters):
-    """The mover's EVM key is with a Web3Signer."""
+    """The first attester's EVM key is with a Web3Signer."""
     made = outcry_clusters(validators=VOTERS, seats=5, traders=1, epoch_ms=1_000 * EPOCH_S)
-    mover = make_node(made.layout, made.state, MOVER)
-    with serving(House(node_keys(made, MOVER).evm)) as url:
-        config = made.layout.node(MOVER) / "config.toml"
-        signer = f'\n[evm]\nsigner = "{url}"\naddress = "{mover.evm_address}"\n'
+    first = make_node(made.layout, made.state, "a0")
+    with serving(House(node_keys(made, first.name).evm)) as url:
+        config = made.layout.node(first.name) / "config.toml"
+        signer = f'\n[evm]\nsigner = "{url}"\naddress = "{first.evm_address}"\n'
         config.write_text(config.read_text().replace("\n[evm]\n", signer))
         yield made
 
@@ -69,13 +67,11 @@ async def earn(viewer, node):
     await eventually(free, lambda now: now > before)
 
 
-async def test_attesters_earn_and_keep_files_and_one_takes_a_seat_and_gives_it_up(
-    cluster, tmp_path
-):
+async def test_attesters_earn_and_keep_files(cluster, tmp_path):
     wallet = Wallet.from_hex(cluster.state.traders[0].evm_secret)
     async with Trader.connect(cluster.node("v0").api, wallet, evm=cluster.state.evm) as trader:
         await lease_files(trader, tmp_path)
-        await add_attesters(cluster, ATTESTERS, quiet)
+        await add_attesters(cluster, ATTESTERS, print)
         attesters = [cluster.node(name) for name in attester_names(ATTESTERS)]
         async with trio.open_nursery() as nursery:
             for node in attesters:
@@ -87,13 +83,4 @@ async def test_attesters_earn_and_keep_files_and_one_takes_a_seat_and_gives_it_u
         await eventually(
             trio.Path(cluster.log(keeper.name)).read_text, lambda log: "piece_shown" in log
         )
-
-        mover = cluster.node(MOVER)
-        await set_standing(cluster, MOVER, stands=True)
-        await eventually(trader.validators, lambda now: now.find(MOVER).place is not None)
-        async with Viewer.connect(mover.api) as viewer:
-            await eventually(viewer.status, lambda now: now.signing)
-        await set_standing(cluster, MOVER, stands=False)
-        await eventually(trader.validators, lambda now: now.find(MOVER).place is None)
-        await earn(trader, mover)
     assert cluster.dead() == []

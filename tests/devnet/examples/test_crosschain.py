@@ -2,7 +2,9 @@
 
 import os
 import shlex
-from contextlib import aclosing
+import subprocess
+import sys
+from contextlib import aclosing, contextmanager
 
 import pytest
 import trio
@@ -15,8 +17,7 @@ from outcry.devnet.creation import DOLLAR_TOKEN
 from outcry.devnet.environment import variables
 from outcry.features.crosschain.client.chains.settings import find_chain, load_chains, open_chain
 from tests.devnet.conftest import ON_SMALL_CLUSTER
-from tests.devnet.examples.test_swaps import Terminal
-from tests.waiting import wait_until
+from tests.waiting import WAIT_S, wait_until
 
 pytestmark = ON_SMALL_CLUSTER
 
@@ -41,7 +42,7 @@ def viewer(cluster):
         yield connected
 
 
-class Newcomer(Terminal):
+class Newcomer:
     """A new wallet on the gateway, with money on the chains, and no account in the exchange."""
 
     def __init__(self, cluster, viewer):
@@ -49,6 +50,22 @@ class Newcomer(Terminal):
         self.env = os.environ | variables(cluster, self.wallet.address, self.wallet, ["g0"])
         self.chains = load_chains(cluster.layout.chains)
         faucet.give_on_chains(cluster, [self.wallet])
+
+    @contextmanager
+    def started(self, typed):
+        """A command, which gets SIGKILL at the end."""
+        words = [sys.executable, "-m", "outcry.cli.main", *shlex.split(typed)]
+        with subprocess.Popen(words, env=self.env, stdout=subprocess.PIPE, text=True) as process:
+            try:
+                yield process
+            finally:
+                process.kill()
+
+    def run(self, typed):
+        with self.started(typed) as process:
+            printed = process.communicate(timeout=WAIT_S)[0]
+        assert process.returncode == 0, printed
+        return printed
 
     def locks(self):
         return [seen.lock for seen in self.viewer.crosschain.lock_history(self.wallet.account)]

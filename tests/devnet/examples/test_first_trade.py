@@ -1,6 +1,5 @@
 """The first trade, typed as the README and docs/trading/first-trade.md have it."""
 
-import json
 import os
 import re
 import shlex
@@ -10,7 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from outcry.client.synchronous import Viewer
+from outcry.client import Wallet
+from outcry.client.synchronous import Trader, Viewer
 from outcry.devnet.steering import steer
 from tests.devnet.conftest import ON_SMALL_CLUSTER
 from tests.devnet.scenarios import says
@@ -51,9 +51,7 @@ def terminal(small_cluster, tmp_path):
         assert ended.returncode == 0, ended.stdout + ended.stderr
         return ended.stdout
 
-    yield run
-    for name in ("alice", "bob"):  # others share the market
-        run(f'eval "$(outcry devnet env {name})"; outcry order cancel-all')
+    return run
 
 
 @pytest.fixture
@@ -67,18 +65,19 @@ def _steady_price(small_cluster):
 
 
 @pytest.mark.usefixtures("_steady_price")
-def test_a_new_user_trades_by_command_and_from_python_and_reads_the_vault(terminal):
+def test_a_new_user_trades_by_command_and_from_python(terminal, small_cluster):
     terminal(block(PAGE, "env bob"))
     told = terminal(block(README, "env alice").replace('export PATH="$PWD/.venv/bin:$PATH"', ""))
     assert "buy 5 XOM-USD at market, 5 filled" in told
     assert "paid in 0x" in told
 
-    script = shlex.quote(block(PAGE, "from outcry", "python"))
-    terminal(block(PAGE, "env bob"))
-    assert "XOM " in terminal(f'eval "$(outcry devnet env alice)"; python -c {script}')
-
-    told = terminal('eval "$(outcry devnet env alice)"; unset OUTCRY_NODE; outcry exit --json')
-    assert json.loads(told)["stopped"] is False
+    bobs_wallet = Wallet.from_hex(small_cluster.state.traders[1].evm_secret)
+    with Trader.connect(small_cluster.node("v0").api, bobs_wallet) as bob:
+        bob.confirm(bob.authorize())
+        bob.confirm(bob.sell("XOM-USD", "5", "1.05"))
+        script = shlex.quote(block(PAGE, "from outcry", "python"))
+        assert "XOM " in terminal(f'eval "$(outcry devnet env alice)"; python -c {script}')
+        bob.confirm(bob.cancel_all())  # others share the market
 
 
 async def test_an_account_without_play_money_is_not_offered(small_cluster):

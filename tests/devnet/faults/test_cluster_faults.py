@@ -155,6 +155,7 @@ def test_percentiles_are_values_that_occurred(values, share, expected):
     assert percentile(values, share) == expected
 
 
+@pytest.mark.long
 def test_a_process_is_found_while_it_replaces_its_program(tmp_path):
     pid = processes.start([*["env"] * 200, *SLEEPER], tmp_path / "log", {})
     process = psutil.Process(pid)

@@ -7,40 +7,12 @@ import pytest
 import trio
 
 from outcry.client import Trader
+from tests.devnet.nodes import assert_one_history, get, metric, status, wait_height
 from tests.devnet.scenarios import funded, until
-from tests.devnet.test_settlement import get
-from tests.devnet.test_upgrading import assert_one_history
 
 pytestmark = pytest.mark.cluster
 
 MARKET = "XOM-USD"
-
-
-async def status(cluster, name):
-    async with httpx.AsyncClient(trust_env=False, timeout=20) as http:
-        return (await http.get(f"{cluster.node(name).api}/v1/status")).json()
-
-
-async def metric(cluster, name, wanted):
-    async with httpx.AsyncClient(trust_env=False, timeout=20) as http:
-        text = (await http.get(f"{cluster.node(name).api}/metrics")).text
-    return sum(
-        float(line.rpartition(" ")[2]) for line in text.splitlines() if line.startswith(wanted)
-    )
-
-
-async def ask_for_block(cluster, name, height):
-    """A request for a block to come ends a rest."""
-    async with httpx.AsyncClient(trust_env=False, timeout=20) as http:
-        await http.get(f"{cluster.node(name).api}/v1/blocks/{height}")
-
-
-async def wait_height(cluster, names, height, seconds=60):
-    with trio.fail_after(seconds):
-        for name in names:
-            while (await status(cluster, name))["height"] < height:
-                await ask_for_block(cluster, name, height)
-                await trio.sleep(0.1)
 
 
 async def test_garbage_on_the_peer_port_stops_no_node(outcry_cluster):
@@ -52,7 +24,7 @@ async def test_garbage_on_the_peer_port_stops_no_node(outcry_cluster):
                 raw.sendall(payload)
             except OSError:
                 continue  # it hung up on us, as it may
-    await wait_height(outcry_cluster, ["v1"], before["height"] + 2)
+    await wait_height(outcry_cluster, "v1", before["height"] + 2)
     assert (await status(outcry_cluster, "v1"))["pid"] == before["pid"]
 
 
@@ -84,7 +56,7 @@ async def talks(cluster):
 
 
 async def votes_in_a_new_block(cluster, name):
-    await wait_height(cluster, [name], (await status(cluster, name))["height"] + 1)
+    await wait_height(cluster, name, (await status(cluster, name))["height"] + 1)
     return await metric(cluster, name, "outcry_consensus_votes")
 
 

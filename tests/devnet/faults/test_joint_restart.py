@@ -12,15 +12,13 @@ import trio
 from outcry.client import Trader, Wallet
 from outcry.devnet import processes
 from tests.cli.conftest import outcry  # noqa: F401
-from tests.devnet.faults.test_backups import copy
-from tests.devnet.faults.test_failures import metric, status, wait_height
+from tests.devnet.nodes import get, metric, status, wait_height
 from tests.devnet.scenarios import until
-from tests.devnet.test_settlement import get, wait_settled
 from tests.waiting import recorded_block
 
 pytestmark = [pytest.mark.cluster, pytest.mark.long]
 
-VALIDATORS = ("v0", "v1", "v2", "v3")
+VALIDATORS = ("v0", "v1")
 GATEWAY = "g0"
 blocking = trio.to_thread.run_sync
 
@@ -39,7 +37,7 @@ async def test_restored_validators_go_on_and_pay_and_nobody_is_slashed(
         return await blocking(outcry, "restart", command, "--config", config, *map(str, words))
 
     lost = await lose_history(cluster)
-    assert "E358" in (await restart("v3", "plan")).err, "the vault is ahead of all copies"
+    assert "E358" in (await restart("v1", "plan")).err, "the vault is ahead of all copies"
     await fetch_and_stop(cluster)
     plans = [json.loads((await restart(name, "plan", "--json")).out) for name in VALIDATORS]
     best = max(plans, key=lambda told: told["height"])
@@ -49,8 +47,8 @@ async def test_restored_validators_go_on_and_pay_and_nobody_is_slashed(
     for name, file in zip(VALIDATORS, files, strict=True):
         done = await restart(name, "sign", *agreed, "--output", file, "--yes")
         assert done.code == 0, done.err
-    assert "E355" in (await restart("v1", "begin", *files[2:])).err
-    for name in VALIDATORS[1:]:  # the first one learns of it from the chain
+    assert "E355" in (await restart("v1", "begin", *files[1:])).err
+    for name in VALIDATORS:  # the gateway learns of it from the chain
         assert (await restart(name, "begin", *files)).code == 0
     ahead = await restart(GATEWAY, "plan", "--height", best["height"], "--json")
     assert "E357" in ahead.err, "it was restarted, and had no certificate of its newest block"
@@ -59,12 +57,12 @@ async def test_restored_validators_go_on_and_pay_and_nobody_is_slashed(
     await blocking(cluster.start_nodes)
 
     await until(lambda: status(cluster, GATEWAY), lambda told: told["epoch"] > best["epoch"])
-    await wait_height(cluster, [GATEWAY], best["height"])  # it executes later than it follows
+    await wait_height(cluster, GATEWAY, best["height"])  # it executes later than it follows
     async with trader_of(cluster, GATEWAY) as trader:
         await trader.wait_executed((await trader.authorize()).id)
         await trader.wait_executed((await trader.withdraw("USD", "6")).id)
         assert len(await trader.receive(2, deadline_s=60)) == 2
-    assert await wait_settled(cluster, "v0") >= lost["number"]
+    await until(lambda: status(cluster, "v0"), lambda told: told["rollup"] >= lost["number"])
     found = await get(cluster, "v0", f"/v1/rollups/{lost['number']}")
     assert found["rollup"]["root"] != lost["root"], "the vault has a second one under this number"
     await assert_whole(cluster)
@@ -88,16 +86,17 @@ async def lose_history(cluster):
         await trader.wait_credited(await trader.deposit("USD", "7"))
         await trader.wait_executed((await trader.authorize()).id)
         for name in VALIDATORS:
-            await wait_height(cluster, [name], (await status(cluster, name))["height"] + 1)
+            await wait_height(cluster, name, (await status(cluster, name))["height"] + 1)
             cluster.pause(name)
-            copy(cluster, name)
+            folder = cluster.layout.node(name)
+            shutil.copytree(folder / "data", folder / "copied")
             cluster.resume(name)
-        await wait_height(cluster, ["v0"], (await status(cluster, "v3"))["height"] + 4)
+        await wait_height(cluster, "v0", (await status(cluster, "v1"))["height"] + 4)
         await trader.wait_executed((await trader.withdraw("USD", "1")).id)
         await trader.receive()
         evm.suspend()
         try:
-            await wait_height(cluster, [GATEWAY], (await status(cluster, "v0"))["height"] + 1)
+            await wait_height(cluster, GATEWAY, (await status(cluster, "v0"))["height"] + 1)
             await blocking(cluster.stop_node, GATEWAY)
             await trader.wait_executed((await trader.withdraw("USD", "2")).id)
             height = (await status(cluster, "v0"))["height"]
