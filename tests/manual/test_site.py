@@ -1,4 +1,7 @@
-"""The site that `make docs` builds: its links, navigation and search, in a real browser."""
+"""The site that `make docs` builds: its links, navigation and search, in a real browser.
+
+The whole site takes a minute to build, so the small size has only a few of its pages.
+"""
 
 import os
 import re
@@ -13,10 +16,15 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.page.browser import DESKTOP, NO_CHROMIUM, WAIT_MS, chromium, open_browser
+from tests.sizes import sized
 from tests.test_tidy import ROOT
 
 pytestmark = [pytest.mark.process, pytest.mark.xdist_group("manual-site")]
 
+FEW_PAGES = [
+    "-Dinclude_patterns=README.md,docs/README.md,docs/fairness.md,docs/troubleshooting.md",
+    "-Dsuppress_warnings=misc.highlighting_failure,myst.xref_missing,toc",  # of the absent pages
+]
 # Each query, with the pages that have to come first, in any order.
 SEARCHES = {
     "PnL": ["trading/risk", "trading/perpetuals"],
@@ -42,6 +50,7 @@ SEARCHES = {
 def site(tmp_path_factory):
     folder = tmp_path_factory.mktemp("site")
     command = [sys.executable, "-m", "sphinx", "-qW", "-c", "docs/site", ".", str(folder)]
+    command += sized(FEW_PAGES, [])
     built = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     assert built.returncode == 0, built.stderr
     return folder
@@ -90,9 +99,9 @@ def search(page, query):
     return list(dict.fromkeys(re.sub(r".*/docs/|\.html.*", "", link) for link in links))
 
 
-@pytest.mark.parametrize(("query", "expected"), SEARCHES.items())
-def test_a_search_finds_the_right_page_first(page, query, expected):
-    found = search(page, query)
+@pytest.mark.parametrize("query", sized(["disk full"], SEARCHES))
+def test_a_search_finds_the_right_page_first(page, query):
+    found, expected = search(page, query), SEARCHES[query]
     assert set(found[: len(expected)]) == set(expected), found
 
 
@@ -108,7 +117,7 @@ def test_the_navigation_leads_to_a_page(page):
 
 def test_no_link_is_dead_and_nothing_is_loaded_from_another_host(site):
     pages = {path: path.read_text() for path in site.rglob("*.html")}
-    assert site / "docs/reference/sdk.html" in pages
+    assert site / sized("docs/fairness.html", "docs/reference/sdk.html") in pages
     wrong = []
     for path, html in pages.items():
         for tag, link in set(re.findall(r'<(\w+)[^<>]* (?:href|src)="([^"]+)"', html)):

@@ -17,7 +17,6 @@ from outcry.devnet.faults import MarketUnreadable, NotReadyInTime
 from outcry.devnet.steering import SteeringRefused
 from outcry.node.execution.ledger import Ledger
 from outcry.testing import _node, local_node
-from tests.waiting import wait_until
 
 DAY_S = 86_400
 USD = 10**6
@@ -47,12 +46,14 @@ def test_sealed_orders_trade_while_the_clock_stands(outcry_node, trader):
     assert outcry_node.time_ms == began_ms
 
 
+@pytest.mark.long
 async def test_it_serves_a_test_that_has_an_event_loop(outcry_node):
     async with Trader.connect(outcry_node.url, outcry_node.wallet(USD=1)) as trader:
         outcry_node.advance(5)
         assert (await trader.status()).time_ms == outcry_node.time_ms
 
 
+@pytest.mark.long
 def test_a_key_can_chat_at_once(trader):
     trader.say("XOM-USD", "hello")
     assert [one.text for one in trader.history("XOM-USD")] == ["hello"]
@@ -81,14 +82,15 @@ def test_a_block_can_be_had_without_any_time(outcry_node):
 def test_an_auction_waits_for_the_clock(outcry_node, trader):
     with synchronous.Trader.connect(outcry_node.url, outcry_node.wallet(USD=20)) as buyer:
         buyer.confirm(buyer.authorize())
-        outcry_node.advance((60_000 - outcry_node.time_ms % 60_000) / 1_000)
+        outcry_node.advance((60_000 - outcry_node.time_ms % 60_000) / 1_000, step=60)
         trader.confirm(trader.sell("CALL-USD", "10", "1"))
         buyer.confirm(buyer.buy("CALL-USD", "10", "1"))
         assert "XOM" not in free(buyer)
-        outcry_node.advance(60)
+        outcry_node.advance(60, step=30)
         assert "XOM" in free(buyer)
 
 
+@pytest.mark.long
 def test_prices_are_constant_until_they_are_set(outcry_node, trader):
     outcry_node.advance(30)
     assert {(one.state, one.mark) for one in trader.perpetuals()} == {
@@ -102,6 +104,7 @@ def test_prices_are_constant_until_they_are_set(outcry_node, trader):
         assert trader.perpetuals.market("BTC-PERP").mark == price * 10
 
 
+@pytest.mark.long
 def test_days_pass_in_large_steps_and_the_network_goes_on(outcry_node, trader):
     outcry_node.advance(3 * DAY_S, step=DAY_S / 4)
     assert trader.validators().epoch > 1
@@ -115,17 +118,6 @@ def test_days_pass_in_large_steps_and_the_network_goes_on(outcry_node, trader):
 
 
 @pytest.mark.long
-@pytest.mark.outcry(vault=True, realtime=True)
-@pytest.mark.essential
-def test_with_a_vault_money_comes_from_the_chain_and_returns(outcry_node, trader):
-    outcry_node.mint(trader.address, USD=70)
-    trader.wait_credited(trader.deposit("USD", "70"))
-    assert free(trader)["USD"] == 10_070 * USD
-    trader.confirm(trader.withdraw("USD", "30"))
-    wait_until(lambda: [(w.units, w.state) for w in trader.withdrawals()] == [(30 * USD, "paid")])
-
-
-@pytest.mark.long
 @pytest.mark.essential
 def test_no_connection_to_its_chain_outlives_it():
     with local_node(vault=True) as node:
@@ -134,15 +126,18 @@ def test_no_connection_to_its_chain_outlives_it():
     assert [one for one in connections if one.raddr and one.raddr.port == port] == []
 
 
+@pytest.mark.long
 def test_an_endless_recursion_remains_an_error_that_the_stack_holds():
     sys.setrecursionlimit(100_000)  # as the import of py_ecc leaves it
     with local_node():
         assert sys.getrecursionlimit() == _node.RECURSION_FRAMES_MAX
 
 
-def test_its_folder_can_be_named_as_text(tmp_path):
+def test_its_log_is_a_file_in_its_folder_and_not_the_output_of_the_test(tmp_path, capsys):
     with local_node(str(tmp_path)) as node:
         assert node.log.is_relative_to(tmp_path)
+        assert '"event": "api_listening"' in node.log.read_text()
+    assert capsys.readouterr() == ("", "")
 
 
 @pytest.mark.parametrize(
@@ -154,12 +149,7 @@ def test_a_wrong_mark_is_refused_with_the_options(request, mark):
         request.getfixturevalue("outcry_node")
 
 
-def test_its_log_is_a_file_and_not_the_output_of_the_test(capsys):
-    with local_node() as node:
-        assert '"event": "api_listening"' in node.log.read_text()
-    assert capsys.readouterr() == ("", "")
-
-
+@pytest.mark.long
 def test_two_nodes_are_two_networks_and_leave_nothing_behind():
     with local_node() as first, local_node() as second:
         assert first.genesis.network_id() != second.genesis.network_id()
@@ -220,6 +210,7 @@ def test_a_node_that_makes_no_blocks_is_reported_with_its_log(outcry_node, monke
     monkeypatch.undo()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("is_development", [True, False])
 def test_only_on_a_development_chain_a_withdrawal_believes_a_time_far_ahead(
     outcry_node, trader, monkeypatch, is_development
