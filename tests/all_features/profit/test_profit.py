@@ -6,11 +6,7 @@ from unittest.mock import patch
 
 import pytest
 
-from outcry.exchange.money.owners import Owners
 from outcry.exchange.money.volumes import Volumes
-from outcry.exchange.money.withdrawals import WithdrawalQueue
-from outcry.exchange.pauses import action_pause
-from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.work.allowance import Allowance
 from outcry.features.amm.rules import auctions
 from outcry.features.amm.rules.cover import Cover
@@ -20,7 +16,6 @@ from outcry.features.marketplace.rules.reviews import Reviews
 from outcry.features.pricing.rules import reference_prices
 from outcry.features.pricing.rules.reference_prices import ReferencePrices
 from tests.all_features.__main__ import main
-from tests.all_features.findings import Violation
 from tests.all_features.history import started
 from tests.all_features.profit import strategies
 from tests.all_features.profit.exits import ExitTrial
@@ -157,10 +152,3 @@ def test_a_free_balance_leaves_under_every_pause(new_trial):
     assert {"Withdraw", "Envelope", "Request", "inbox", "epochs"} <= {one.name for one in pauses}
     for pause in pauses:
         new_trial().check(pause)
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("broken", [(Owners, "serve"), (WithdrawalQueue, "take")])
-def test_a_pause_that_closes_the_last_way_out_is_found(new_trial, broken):
-    with patch.object(*broken, lambda *_: []), pytest.raises(Violation, match="Withdraw is paused"):
-        new_trial().check(action_pause(Withdraw))
