@@ -25,6 +25,7 @@ def dollars(trader):
     return sum(one.free for one in trader.balances()) // 10**6
 
 
+@pytest.mark.long
 def test_a_bare_close_closes_the_account_and_warns(trader):
     with pytest.warns(UserWarning, match="close_account"):
         trader.confirm(trader.subaccount(1).close())

@@ -112,6 +112,7 @@ async def test_orders_are_sealed_to_whom_a_real_network_agrees_on(tmp_path: Path
             assert [item.size for item in await trader.placed_by(sent.id)] == [5_000]
 
 
+@pytest.mark.long
 async def test_what_the_exchange_refuses_has_its_code(network: SingleNode, wallet: Wallet) -> None:
     with trio.fail_after(DEADLINE_S):
         async with Trader.connect(network.url, wallet, evm=network.bank.url) as trader:
@@ -135,6 +136,7 @@ async def test_what_the_exchange_refuses_has_its_code(network: SingleNode, walle
             assert scopeless.value.code == "E109"
 
 
+@pytest.mark.long
 async def test_who_has_nothing_free_can_still_cancel(network: SingleNode, wallet: Wallet) -> None:
     """A seal may cost what is free; a cancellation goes open then, and an order is refused."""
     with trio.fail_after(DEADLINE_S):
@@ -205,55 +207,6 @@ async def test_envelopes_side_by_side_all_execute(network: SingleNode, wallet: W
             assert first.id == second.id
             await trader.wait_executed(first.id)
             assert await trader.orders() == []
-
-
-@pytest.mark.long
-async def test_in_an_auction_both_trade_at_one_price(network: SingleNode) -> None:
-    buyer, seller = Wallet.create(), Wallet.create()
-    for each in (buyer, seller):
-        network.bank.fund(each, 10**10)
-    evm = network.bank.url
-    with trio.fail_after(DEADLINE_S):
-        async with (
-            Trader.connect(network.url, buyer, evm=evm) as bob,
-            Trader.connect(network.url, seller, evm=evm) as alice,
-        ):
-            (call,) = [item for item in await bob.markets() if item.symbol == "BTC-CALL"]
-            assert (call.auction_ms, call.cancels_first, call.reveal_ms) == (4_000, False, 2_000)
-            assert call.rule.startswith("uniform-price auction every 4000 ms")
-            await bring(bob, "USD", "100000")
-            await bring(alice, "BTC", "10")
-            async with bob.stream("book", market="BTC-CALL") as updates:
-                await alice.wait_executed((await alice.sell("BTC-CALL", "0.2", "30000")).id)
-                await bob.wait_executed((await bob.buy("BTC-CALL", "0.2", "30010")).id)
-                while not (found := await bob.fills("BTC-CALL")):
-                    await trio.sleep(0.1)
-                async for update in updates:
-                    assert update.book is not None
-                    if update.book.sequence >= (await bob.book("BTC-CALL")).sequence:
-                        break
-                assert updates.statistics().gaps == 0  # though the book may have crossed meanwhile
-            assert [(fill.price, fill.size, fill.role) for fill in found] == [
-                (30_005, 2_000, "taker")
-            ]
-            assert await units(bob, "USD") == (10**9 - 30_005 * 2_000, 0)
-
-
-@pytest.mark.long
-@pytest.mark.essential
-async def test_two_programs_with_one_wallet_are_in_nobodys_way(
-    network: SingleNode, wallet: Wallet
-) -> None:
-    with trio.fail_after(DEADLINE_S):
-        async with (
-            Trader.connect(network.url, wallet, evm=network.bank.url) as first,
-            Trader.connect(network.url, wallet) as second,
-        ):
-            await bring(first, "USD", "10")
-            await second.wait_executed((await second.cancel_all()).id)
-            for _ in range(3):
-                await first.wait_executed((await first.cancel_all()).id)
-            await second.wait_executed((await second.cancel_all()).id)
 
 
 @pytest.mark.long

@@ -44,6 +44,7 @@ def test_an_outdated_network_is_read_and_gets_no_signature(outcry_node):
     assert ["have upgraded" in warning for warning in warnings] == [True]
 
 
+@pytest.mark.long
 def test_a_trader_goes_on_after_the_upgrade_and_asks_no_more(outcry_node, reported, monkeypatch):
     monkeypatch.setattr("outcry.client.envelopes.submission.HEIGHT_AGE_S_MAX", 3_600)
     with Trader.connect(outcry_node.url, outcry_node.wallet(USD=100)) as trader:

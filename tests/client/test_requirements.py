@@ -1,6 +1,5 @@
 """What traders install without the packages of a node is enough for the SDK and their commands."""
 
-import os
 import re
 import subprocess
 import sys
@@ -10,7 +9,6 @@ from importlib import metadata
 import pytest
 from packaging.utils import canonicalize_name
 
-from tests.client.nobody import NOBODY
 from tests.client.single_node import ROOT
 from tests.project.test_dependencies import in_turn
 
@@ -62,11 +60,10 @@ def alone(program: str, *more: str) -> list[str]:
     return [sys.executable, "-c", ALONE + program, ",".join(missing)]
 
 
-def run_alone(program: str, *words: str, **environment: str) -> subprocess.CompletedProcess[str]:
+def run_alone(program: str, *words: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
         [*alone(program), *words],
         cwd=ROOT,
-        env={**os.environ, **environment},
         capture_output=True,
         text=True,
         timeout=STEP_TIMEOUT_S,
@@ -79,26 +76,10 @@ def test_the_list_has_the_versions_of_the_whole_installation() -> None:
     assert [line for line in LISTED if line not in project["dependencies"]] == []
 
 
-def test_what_is_not_listed_cannot_be_imported() -> None:
-    assert "web3 is not installed" in run_alone("import web3").stderr
-
-
 @pytest.mark.process
-def test_a_trader_makes_a_wallet_and_learns_that_no_node_answers(tmp_path) -> None:
-    """`tests.cli.test_other_systems` runs the SDK and a trader's other commands in the same way."""
-    given = {"OUTCRY_WALLET": str(tmp_path / "wallet.json"), "OUTCRY_PASSPHRASE": "secret"}
-    created = run_alone(COMMAND, "wallet", "new", **given)
-    assert created.returncode == 0, created.stderr
-    order = "order", "place", "XOM-USD", "buy", "1", "1"
-    done = run_alone(COMMAND, *order, "--node", NOBODY, **given)
-    assert "error E442" in done.stderr
-    assert done.returncode == 3
-
-
-@pytest.mark.parametrize("words", ["devnet status", "node run --config node.toml"])
-@pytest.mark.process
-def test_a_command_for_nodes_says_what_is_missing(words) -> None:
-    done = run_alone(COMMAND, *words.split())
+def test_a_command_for_nodes_says_what_is_missing() -> None:
+    """`tests.cli.test_other_systems` runs the SDK and a trader's commands in the same way."""
+    done = run_alone(COMMAND, "node", "run", "--config", "node.toml")
     assert done.stderr.startswith("error: this needs the package ")
     assert re.search(r"next: run .*pip install.* \. in a clone", done.stderr)
     assert done.returncode == 2

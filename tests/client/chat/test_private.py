@@ -1,6 +1,6 @@
 """People talk in private, through real nodes that keep their words and cannot read them."""
 
-from collections.abc import AsyncIterator, Awaitable, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
 
@@ -12,7 +12,8 @@ from outcry.chat.faults import KeyNotAuthorized
 from outcry.chat.private import Doubled, Joined, Left
 from outcry.client import ChatView, DeviceInUse, NoSuchGroup, Trader, Wallet
 from outcry.client.private_chat import Private
-from tests.client.single_node import SingleNode, running_gateway
+from outcry.testing import LocalNode, local_node
+from tests.client.single_node import SingleNode, local_network, running_gateway
 from tests.waiting import until
 
 WAIT_S = 30
@@ -40,21 +41,31 @@ class Person:
 Meet = Callable[..., Awaitable[Person]]
 
 
-@pytest.fixture
-def meet(network: SingleNode, tmp_path: Path) -> Meet:
-    """A maker of people, who use the validator unless told."""
+@pytest.fixture(scope="module")
+def node() -> Iterator[LocalNode]:
+    with local_node() as started:
+        yield started
 
-    async def make(url: str = network.url, wallet: Wallet | None = None) -> Person:
-        if wallet is None:
-            wallet = Wallet.create()
-            await trio.to_thread.run_sync(network.bank.fund, wallet, 10**6)
-        async with Trader.connect(network.url, wallet, evm=network.bank.url) as trader:
-            if not await trader.accounts():
-                await trader.wait_credited(await trader.deposit("USD", "1"))
-            await trader.wait_executed((await trader.authorize()).id)
-        return Person(url, wallet, tmp_path)
+
+@pytest.fixture
+def meet(node: LocalNode, tmp_path: Path) -> Meet:
+    """A maker of people, with new wallets unless told."""
+
+    async def make(wallet: Wallet | None = None) -> Person:
+        wallet = wallet or node.wallet(USD=1)
+        async with Trader.connect(node.url, wallet) as trader:
+            await trader.confirm(await trader.authorize())
+        return Person(node.url, wallet, tmp_path)
 
     return make
+
+
+async def new_wallet(network: SingleNode) -> Wallet:
+    """One whose trading key may chat."""
+    wallet = network.local.wallet(USD=1)
+    async with Trader.connect(network.url, wallet) as trader:
+        await trader.confirm(await trader.authorize())
+    return wallet
 
 
 def holding(words: str, *folders: Path) -> list[Path]:
@@ -74,11 +85,15 @@ async def first(messages: AsyncIterator[ChatView], text: str) -> ChatView:
 
 @pytest.mark.process
 async def test_two_people_talk_through_two_nodes_that_learn_nothing(
-    network: SingleNode, meet: Meet, tmp_path: Path
+    tmp_path: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     words, name = "the quick brown fox buys", "conspirators"
-    with running_gateway(network, tmp_path) as gateway:
-        alice, bob = await meet(), await meet(gateway)
+    with (
+        local_network(tmp_path_factory.mktemp("network")) as network,
+        running_gateway(network, tmp_path) as gateway,
+    ):
+        alice = Person(network.url, await new_wallet(network), tmp_path)
+        bob = Person(gateway, await new_wallet(network), tmp_path)
         async with alice.here() as ours, bob.here() as theirs:
             room = await ours.found(name)
             await ours.invite(room, bob.wallet.address)
@@ -201,7 +216,7 @@ async def test_a_room_that_was_read_before_it_was_followed_is_followed(
 
 @pytest.mark.long
 async def test_a_backup_and_a_file_reach_another_device(
-    network: SingleNode, meet: Meet, tmp_path: Path
+    node: LocalNode, meet: Meet, tmp_path: Path
 ) -> None:
     alice = await meet()
     (tmp_path / "plan.txt").write_text("buy low")
@@ -215,7 +230,7 @@ async def test_a_backup_and_a_file_reach_another_device(
         await theirs.restore(backup, "secret")
         [shared] = await theirs.history(room)
     assert isinstance(shared.body, Attach)
-    async with Trader.connect(network.url, alice.wallet) as trader:
+    async with Trader.connect(node.url, alice.wallet) as trader:
         [file] = (await trader.files()).files
         assert "plan" not in file.name
         assert await trader.get_file(file.cid, tmp_path / "got", key=shared.body.key) == 7
@@ -248,10 +263,8 @@ async def test_a_wallet_on_two_machines_is_noticed(meet: Meet, tmp_path: Path) -
                         break
 
 
-async def test_without_a_key_that_may_chat_nobody_is_there(
-    network: SingleNode, tmp_path: Path
-) -> None:
-    stranger = Person(network.url, Wallet.create(), tmp_path)
+async def test_without_a_key_that_may_chat_nobody_is_there(node: LocalNode, tmp_path: Path) -> None:
+    stranger = Person(node.url, Wallet.create(), tmp_path)
     with pytest.raises(KeyNotAuthorized, match="outcry wallet authorize"):
         async with stranger.here():
             pass

@@ -131,6 +131,7 @@ def test_threads_and_asyncio_tasks_are_joined(node):
     assert len({one.id for one in asyncio.run(gathered())}) < len(sizes)
 
 
+@pytest.mark.long
 async def test_a_call_that_goes_on_waiting_gets_no_rejection_of_another(node, monkeypatch):
     monkeypatch.setattr(pipeline, "OUTCOME_S_MAX", 0.3)
     async with streaming(node) as trader:

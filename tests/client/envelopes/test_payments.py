@@ -1,6 +1,7 @@
 """A payment is made at most once, whatever a node answers and however often it is repeated."""
 
 from contextlib import suppress
+from itertools import product
 
 import pytest
 import trio
@@ -26,6 +27,7 @@ from outcry.features.perpetuals.types.actions import RemoveMargin
 from outcry.testing import local_node
 from tests.lying.messages import answer
 from tests.lying.proxy import LyingNode, honest
+from tests.sizes import sized
 
 DOLLAR, USD = 1, 10**6  # its number, and its units
 
@@ -93,8 +95,14 @@ def showing_outcome(**fields):
     return script
 
 
-@pytest.mark.parametrize("forwards", [True, False])
-@pytest.mark.parametrize("code", ["E020", "E103", "E104", "E105", "E109", "E117", "E237"])
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(
+    ("code", "forwards"),
+    sized(
+        [("E104", True), ("E103", False), ("E109", True), ("E237", False)],
+        list(product(["E020", "E103", "E104", "E105", "E109", "E117", "E237"], [True, False])),
+    ),
+)
 def test_all_signatures_after_false_refusals_have_one_nonce(scene, code, forwards):
     scene.liar.script = denying(code, forwards=forwards)
     for _ in range(2):
@@ -107,6 +115,7 @@ def test_all_signatures_after_false_refusals_have_one_nonce(scene, code, forward
     assert scene.paid() == 100
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("code", ["E103", "E104"])
 def test_a_call_finds_its_own_envelope_that_a_node_has_denied(scene, code):
     scene.liar.script = denying(code, forwards=True, hides=False)
@@ -114,6 +123,7 @@ def test_a_call_finds_its_own_envelope_that_a_node_has_denied(scene, code):
     assert (scene.paid(), scene.notes()) == (100, [])
 
 
+@pytest.mark.long
 def test_a_renewal_of_the_key_keeps_the_nonce(scene):
     with scene.program() as trader:
         trader.confirm(trader.authorize(valid_s=1))
@@ -126,6 +136,7 @@ def test_a_renewal_of_the_key_keeps_the_nonce(scene):
     assert scene.paid() == 1
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "lie", [{"state": "rejected", "code": "E104"}, {"rejections": [[0, "E105"]]}]
 )
@@ -177,6 +188,7 @@ def test_the_nonce_of_an_earlier_payment_proves_nothing_to_a_copy_of_the_wallet(
         trader.confirm(trader.pay("USD", 7, scene.payee.account))
 
 
+@pytest.mark.long
 def test_a_payment_that_lacks_money_or_a_payee_is_not_signed_and_can_be_made_later(scene):
     with pytest.raises(OrderRejected) as short:
         scene.pay(2_000)
@@ -200,6 +212,7 @@ def test_one_node_s_rejection_ends_a_note_only_if_the_signed_history_shows_it(
     assert len(scene.notes()) == notes
 
 
+@pytest.mark.long
 def test_an_old_proof_from_before_an_equal_deposit_proves_no_rejection(scene):
     path = f"/v1/accounts/{scene.payer.address}/signed-proof"
     old = [scene.liar.truth(path)]
@@ -221,6 +234,7 @@ def reject(scene, actions, **options):
     return str(getattr(rejected.value, "__notes__", ""))
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("forgery", ["an added event", "another envelope's blocks"])
 def test_forged_events_prove_no_rejection(scene, forgery):
     with scene.program() as trader:
@@ -245,6 +259,7 @@ def test_forged_events_prove_no_rejection(scene, forgery):
     assert scene.paid() == 100
 
 
+@pytest.mark.long
 def test_a_call_of_which_a_part_was_executed_is_not_repeated(scene):
     actions = [Pay(DOLLAR, dollars * USD, scene.payee.account) for dollars in (100, 2_000)]
     for _ in range(2):
@@ -260,6 +275,7 @@ def test_a_false_rejection_does_not_repeat_a_transfer_to_an_own_account(scene):
     assert dollars_left(scene) == 900
 
 
+@pytest.mark.long
 def test_unchanged_balances_prove_no_rejection_if_another_action_brings_the_money(scene):
     with scene.program() as trader:
         trader.confirm(trader.perpetuals.add_margin("USD", 500))
@@ -270,6 +286,7 @@ def test_unchanged_balances_prove_no_rejection_if_another_action_brings_the_mone
     assert scene.paid() == 100
 
 
+@pytest.mark.long
 def test_a_payment_that_was_rejected_at_its_turn_leaves_no_note(scene):
     """Another payment takes the money after it was checked."""
 
@@ -284,6 +301,7 @@ def test_a_payment_that_was_rejected_at_its_turn_leaves_no_note(scene):
     assert scene.notes() == []
 
 
+@pytest.mark.long
 def test_a_second_node_s_word_proves_no_rejection(scene):
     scene.liar.script = showing_outcome(rejections=[[0, "E105"]])
     for _ in range(2):
@@ -292,6 +310,7 @@ def test_a_second_node_s_word_proves_no_rejection(scene):
     assert scene.paid() == 100
 
 
+@pytest.mark.long
 def test_a_group_that_was_rejected_whole_can_be_given_again(scene):
     payments = (Pay(DOLLAR, dollars * USD, scene.payee.account) for dollars in (100, 1_500))
     actions = [Together(), *payments]
@@ -303,6 +322,7 @@ def test_a_group_that_was_rejected_whole_can_be_given_again(scene):
     assert scene.paid() == 1_600
 
 
+@pytest.mark.long
 def test_a_partial_rejection_stays_one_if_the_repetition_has_fewer_actions(scene):
     small, large = (Pay(DOLLAR, dollars * USD, scene.payee.account) for dollars in (100, 5_000))
     for actions in [small, large], [small], [small]:
@@ -310,6 +330,7 @@ def test_a_partial_rejection_stays_one_if_the_repetition_has_fewer_actions(scene
     assert scene.paid() == 100
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("join", [False, True])
 async def test_a_payment_whose_caller_was_cancelled_is_resumed(scene, join):
     impatient, token = trio.CancelScope(), trio.lowlevel.current_trio_token()
@@ -337,6 +358,7 @@ def test_a_rejected_transfer_to_an_own_account_can_simply_be_repeated(scene):
     assert scene.notes() == []
 
 
+@pytest.mark.long
 def test_a_noted_payment_is_never_signed_with_another_key(scene):
     scene.liar.script = denying("E105", forwards=False)
     with pytest.raises(RefusedByNode):
@@ -352,6 +374,7 @@ def test_a_noted_payment_is_never_signed_with_another_key(scene):
     assert (scene.paid(), scene.notes()) == (200, [])
 
 
+@pytest.mark.long
 def test_equal_payments_that_nobody_waits_for_are_all_made_and_leave_no_notes(scene, monkeypatch):
     monkeypatch.setattr(unconfirmed, "UNCONFIRMED_ITEMS_MAX", 2)
     for _ in range(2):
@@ -420,6 +443,7 @@ def test_another_payout_fee_does_not_make_a_repetition_withdraw_again(scene):
     assert (dollars_left(scene), scene.notes()) == (900, [])
 
 
+@pytest.mark.long
 def test_no_later_withdrawal_resumes_the_one_that_another_has_replaced(scene):
     scene.liar.script = denying("E105", forwards=True)
     with pytest.raises(RefusedByNode):

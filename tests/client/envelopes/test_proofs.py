@@ -94,6 +94,7 @@ async def test_nor_show_those_of_somebody_else(api: Furnished, keys: Callable[..
         await keys(api.alice.address, lambda told: told.update(others))
 
 
+@pytest.mark.long
 async def test_no_program_of_a_wallet_takes_an_older_proof_than_one_of_them_has_seen(
     outcry_node, tmp_path, monkeypatch
 ):

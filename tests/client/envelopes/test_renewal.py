@@ -83,6 +83,7 @@ def holding_back(liar):
     return script
 
 
+@pytest.mark.long
 def test_many_tasks_renew_a_key_once_with_the_scope_that_it_had(liar, trader):
     liar.script = showing_key(trader, scope=EVERYTHING)
     with ThreadPoolExecutor(5) as threads:

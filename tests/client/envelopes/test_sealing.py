@@ -45,6 +45,7 @@ changes = st.lists(
 )
 
 
+@pytest.mark.long
 @settings(deadline=None, max_examples=60)
 @given(changes)
 def test_the_present_set_is_proven_however_often_it_changed(

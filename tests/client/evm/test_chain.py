@@ -131,6 +131,7 @@ async def test_deposits_of_one_token_side_by_side_both_arrive(bank: Any, funded:
         assert before - await chain.token_balance(0) == 600 * bank.genesis.contracts[0].scale
 
 
+@pytest.mark.long
 async def test_the_chains_own_coin_needs_no_approval(
     bank: Any, funded: Any, genesis_of: Any
 ) -> None:

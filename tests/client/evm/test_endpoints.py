@@ -30,17 +30,8 @@ async def rpc():
         await one.aclose()
 
 
-@pytest.mark.parametrize(
-    "manners",
-    [
-        FewLogs(blocks=10, status=400, code=-32600),
-        FewLogs(blocks=3, status=413, code=-32614),
-        FewLogs(blocks=2_000),
-        FewLogs(logs=1),
-    ],
-)
 @pytest.mark.long
-async def test_a_log_is_found_however_few_an_endpoint_gives_at_once(bank, funded, rpc, manners):
+async def test_a_log_is_found_however_few_an_endpoint_gives_at_once(bank, funded, rpc):
     async with Chain.connect([bank.url], funded(), bank.genesis) as chain:
         made = await chain.deposit(0, 5)
         await chain.deposit(0, 6)
@@ -51,9 +42,15 @@ async def test_a_log_is_found_however_few_an_endpoint_gives_at_once(bank, funded
             "topics": [None, f"0x{made.entry:064x}"],
         }
         last = await chain.block_number()
-    with provider(bank.url, manners) as url:
-        found = await newest_log(rpc(url), where, bank.genesis.vault_block, last)
-    assert int(found["blockNumber"], 16) == made.block
+    for manners in (
+        FewLogs(blocks=10, status=400, code=-32600),
+        FewLogs(blocks=3, status=413, code=-32614),
+        FewLogs(blocks=2_000),
+        FewLogs(logs=1),
+    ):
+        with provider(bank.url, manners) as url:
+            found = await newest_log(rpc(url), where, bank.genesis.vault_block, last)
+        assert int(found["blockNumber"], 16) == made.block
 
 
 @pytest.mark.parametrize("place", ["path", "query", "user"])

@@ -26,6 +26,7 @@ from tests.providers import (
     Told,
     provider,
 )
+from tests.sizes import sized
 from tests.waiting import WAIT_S
 
 UNITS = 5_000
@@ -93,12 +94,11 @@ class Elsewhere(Manners):
 KILLED = """
 import sys, msgspec, trio
 from outcry.client import Chain, Wallet
-from outcry.settlement import Deployment
-from tests.client.conftest import make_genesis
+from outcry.exchange.types.network import NetworkGenesis
 
 async def main():
     wallet = Wallet.load(sys.argv[1], "secret")
-    genesis = make_genesis(msgspec.json.decode(sys.argv[3], type=Deployment))
+    genesis = msgspec.json.decode(sys.argv[3], type=NetworkGenesis)
     async with Chain.connect([sys.argv[2]], wallet, genesis) as chain:
         await chain.deposit(0, int(sys.argv[4]))
 
@@ -133,21 +133,24 @@ def impatient(monkeypatch):
     monkeypatch.setattr("outcry.evm.sending.RECEIPT_POLL_S_MAX", 0.1)
 
 
+MISLEADING = [  # the most telling ones first
+    TakesAndDenies(Told(-32000, "insufficient funds for gas * price + value")),
+    TakesAndDenies(Told(-32010, "AlreadyKnown"), ALWAYS),
+    TakesAndDenies(Silence(), ALWAYS),
+    Busy(RECEIPT, status=429, retry_after="1", message="compute units per second exceeded"),
+    Busy(RECEIPT, message="header not found"),
+    Busy(RECEIPT, times=2),
+    Busy(RECEIPT, status=503),
+    TakesAndDenies(Told(-32007, "request limit reached")),
+    TakesAndDenies(Told(-32000, "internal error", 500)),
+    TakesAndDenies(Told(-32000, "something nobody has heard of")),
+    TakesAndDenies(Silence()),
+]
+
+
 @pytest.mark.parametrize(
     "manners",
-    [
-        Busy(RECEIPT, times=2),
-        Busy(RECEIPT, status=429, retry_after="1", message="compute units per second exceeded"),
-        Busy(RECEIPT, status=503),
-        Busy(RECEIPT, message="header not found"),
-        TakesAndDenies(Told(-32007, "request limit reached")),
-        TakesAndDenies(Told(-32000, "internal error", 500)),
-        TakesAndDenies(Told(-32000, "something nobody has heard of")),
-        TakesAndDenies(Told(-32000, "insufficient funds for gas * price + value")),
-        TakesAndDenies(Told(-32010, "AlreadyKnown"), ALWAYS),
-        TakesAndDenies(Silence()),
-        TakesAndDenies(Silence(), ALWAYS),
-    ],
+    sized(MISLEADING[:5], MISLEADING),
     ids=lambda manners: f"{type(manners).__name__}-{manners._said}",
 )
 @pytest.mark.exhaustive
@@ -179,6 +182,7 @@ async def test_what_the_chain_refuses_counts_for_more_than_an_endpoint_of_anothe
         await rpc.aclose()
 
 
+@pytest.mark.long
 async def test_a_deposit_keeps_its_number_unless_the_chain_took_it_back(bank, funded):
     async with Chain.connect([bank.url], funded(), bank.genesis) as chain:
         mined = await chain.deposit(0, UNITS)
@@ -306,7 +310,7 @@ def test_a_program_that_was_killed_has_not_lost_its_deposit(bank, funded, deposi
     path, manners = tmp_path / "wallet.json", Busy(RECEIPT, times=ALWAYS)
     funded().save(path, "secret", light=True)
     with provider(bank.url, manners) as url:
-        where = url, msgspec.json.encode(bank.deployment).decode()
+        where = url, msgspec.json.encode(bank.genesis).decode()
         command = [sys.executable, "-c", KILLED, str(path), *where, str(UNITS)]
         with subprocess.Popen(command, cwd=ROOT) as process:
             deadline = time.monotonic() + 60

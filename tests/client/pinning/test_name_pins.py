@@ -69,6 +69,7 @@ def test_a_name_that_has_changed_hands_has_to_be_accepted(liar):
         assert trader.names.account_of(name) == owner
 
 
+@pytest.mark.long
 def test_a_wallet_remembers_a_name_so_that_it_needs_no_second_proof(liar):
     (name, owner), asked = named(liar.node), []
     liar.script = lambda request: asked.append(request.path)

@@ -13,6 +13,7 @@ def draft(title, price):
     return ListingDraft(title, "USD", [DraftVariant("", price)], kind="digital")
 
 
+@pytest.mark.long
 def test_a_listing_that_a_node_hides_is_not_published_again(connect, liar, monkeypatch):
     seller = connect()
     liar.script = altering("/listings", lambda found: found.update(listings=[]))
@@ -25,6 +26,7 @@ def test_a_listing_that_a_node_hides_is_not_published_again(connect, liar, monke
     assert [one.number for one in seller.marketplace.listings_of(seller.address)] == [number]
 
 
+@pytest.mark.long
 def test_a_false_number_does_not_confirm_a_new_listing_s_price_for_an_old_one(connect, liar):
     def renumber(found):
         others = [one for one in found["listings"] if one["number"] != old]

@@ -207,6 +207,7 @@ def run(outcry, liar, wallet, monkeypatch):  # noqa: F811
     return lambda line: outcry(*line.split())
 
 
+@pytest.mark.long
 def test_a_script_accepts_terms_by_the_next_step_and_never_by_yes(run):
     order = f"order place {MARKET} buy 1 0.01 --yes"
     refused = run(order)
@@ -220,6 +221,7 @@ def test_a_script_accepts_terms_by_the_next_step_and_never_by_yes(run):
     assert "E555" in run(order).err
 
 
+@pytest.mark.long
 def test_a_command_at_a_terminal_shows_the_terms_and_asks_once(run, monkeypatch):
     questions = []
     monkeypatch.setattr(sys.stdin, "isatty", lambda: True)

@@ -11,6 +11,7 @@ from tests.features.outcomes.local import add_feed
 THIEF = "0x" + "07" * 20
 
 
+@pytest.mark.long
 def test_an_offer_is_not_accepted_at_a_price_that_one_node_tells(connect, liar, opener, wallet):
     opener.confirm(opener.offer("XOM-USD", "sell", 1, 10_000, wallet.account))
     liar.script = altering("/offers", lambda found: found["offers"][0].update(price=10_000))
@@ -66,6 +67,7 @@ def test_the_terms_of_one_outcome_market_confirm_no_other(connect, liar, outcome
         connect(approve_terms=bool).outcomes.buy(outcome, "yes", 1, "0.5")
 
 
+@pytest.mark.long
 def test_a_stake_goes_to_no_operator_that_one_node_names(connect, liar, opener):
     keys = create_keys().prove(opener.network, opener.address, "eve", "")
     opener.confirm(opener.validators.join(keys, 1_000))
@@ -79,6 +81,7 @@ def test_a_stake_goes_to_no_operator_that_one_node_names(connect, liar, opener):
         trader.validators.delegate("v0", 100)
 
 
+@pytest.mark.long
 def test_no_refund_is_counted_in_a_token_that_one_node_names(connect, liar, opener):
     seller = connect()
     number = buy(opener, sell(seller))
