@@ -205,7 +205,7 @@ class Bench:
     def __init__(
         self,
         url: str,
-        powers: Sequence[int],
+        powers: Sequence[int] = (1, 1, 1, 1),
         plans: Sequence[TokenPlan] = (USD, BTC),
         version: int = 2,
         **times: int,
@@ -216,10 +216,15 @@ class Bench:
             self.deployment: Deployment = deployer.deploy(
                 self.signers, plans, version=version, **times
             )
+        self.version = version
+        self.connect(url)
+
+    def connect(self, url: str) -> None:
+        """Use this endpoint, whose chain has the deployment."""
         self.endpoints = Endpoints([url])
         self.web3 = self.endpoints.web3()
         self.sender = Sender(self.endpoints, dev_key(0), CHAIN_ID)
-        self.vault = self._contract(artifacts.VAULTS[max(2, version)], self.deployment.vault)
+        self.vault = self._contract(artifacts.VAULTS[max(2, self.version)], self.deployment.vault)
         self.tokens = [self._contract("TestToken", t.address) for t in self.deployment.tokens]
 
     def _contract(self, name: str, address: str) -> Any:

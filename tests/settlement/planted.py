@@ -24,7 +24,6 @@ from tests.settlement.conftest import PLANTED, ROOT
 from tests.settlement.planted_pool import BY_TESTS
 
 TESTS = ("claims", "inbox", "exits", "tokens", "rollups", "disputes", "invariants")
-NOT_SEARCHES = "not long_histories and not another_chain"
 POOL_SOURCES = ("Pool.vy", "groth16.vy", "lending.vy")
 GUARD_TESTS = "tests/settlement/guard/test_guard_planted.py"
 TIMEOUT_S = 600
@@ -284,14 +283,16 @@ def main() -> int:
     failures = [plant_all(chosen)] if chosen else []
     if not wanted or "guard" in wanted:
         command = [sys.executable, "-m", "pytest", "-q", GUARD_TESTS]
-        failures.append(subprocess.run(command, cwd=ROOT, check=False).returncode)
+        everything = os.environ | {"OUTCRY_TEST_FULL": "1"}
+        failures.append(subprocess.run(command, cwd=ROOT, env=everything, check=False).returncode)
     return 1 if any(failures) or not failures else 0
 
 
 def plant_all(chosen: list[Mistake]) -> int:
     """Zero if all of them were caught."""
     files = sorted({file for mistake in chosen for file in files_of(mistake)})
-    if (control := run_tests(files, {})).returncode:
+    true_vault = ROOM / artifacts.DIRECTORY / "Vault.json"
+    if (control := run_tests(files, {PLANTED: str(true_vault)})).returncode:
         print(control.stdout + control.stderr)
         print("a test fails without a mistake, so it would seem to catch every one")
         return 1
@@ -333,7 +334,7 @@ def files_of(mistake: Mistake) -> list[str]:
 def run_tests(files: list[str], environment: dict[str, str]) -> subprocess.CompletedProcess[str]:
     """Up to the first failure."""
     return subprocess.run(
-        [sys.executable, "-m", "pytest", "-x", "-q", "-k", NOT_SEARCHES, *files],
+        [sys.executable, "-m", "pytest", "-x", "-q", *files],
         cwd=ROOT,
         env=os.environ | environment,
         capture_output=True,

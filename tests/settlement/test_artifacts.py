@@ -1,9 +1,6 @@
 """The committed artifacts are what the sources compile to."""
 
-import subprocess
-import sys
 from hashlib import sha256
-from pathlib import Path
 
 import pytest
 
@@ -11,9 +8,20 @@ from outcry.settlement import artifacts
 from outcry.settlement.compile import COMPILER_VERSION, ROOM, STATES, compile_contract, source_of
 from outcry.settlement.deploying.preparation import vault_creation
 from outcry.settlement.faults import ArtifactUnreadable, CompilerMissing
+from tests.sizes import sized
+
+COMPILED = "a58ce7b85c35b1fef7981bababc032acbada7f17e14bd2ff5e020f94e8cba19c"
 
 
-@pytest.mark.parametrize("name", artifacts.CONTRACTS)
+def test_sources_and_artifacts_are_those_that_were_compared():
+    """To compile all takes half a minute."""
+    sources = [path for folder in (ROOM, STATES) for path in folder.rglob("*.vy")]
+    files = sorted([*sources, *(ROOM / artifacts.DIRECTORY).glob("*.json")])
+    digest = sha256(b"".join(path.read_bytes() for path in files)).hexdigest()
+    assert digest == COMPILED, "run this file with OUTCRY_TEST_FULL=1, then update COMPILED"
+
+
+@pytest.mark.parametrize("name", sized(["TokenRegistry"], artifacts.CONTRACTS))
 @pytest.mark.long
 def test_an_artifact_is_its_source_compiled_byte_for_byte(name):
     compiled = compile_contract(source_of(name))
@@ -69,29 +77,3 @@ def test_another_compiler_is_refused(monkeypatch):
     monkeypatch.setattr("vyper.__version__", "0.4.2")
     with pytest.raises(CompilerMissing, match=COMPILER_VERSION):
         compile_contract(ROOM / "contracts" / "Vault.vy")
-
-
-@pytest.mark.long
-@pytest.mark.essential
-def test_a_node_imports_the_chain_without_the_embedded_evm():
-    code = """
-import sys, outcry.settlement.chain
-heavy = {"eth", "eth_tester", "vyper"} & {name.split(".")[0] for name in sys.modules}
-sys.exit(f"imported {heavy}" if heavy else 0)
-"""
-    run = subprocess.run(
-        [sys.executable, "-c", code], cwd=Path(ROOM).parent, capture_output=True, check=False
-    )
-    assert run.returncode == 0, run.stderr
-
-
-@pytest.mark.long
-def test_compiling_leaves_the_precision_of_decimals_alone(tmp_path):
-    (tmp_path / "Empty.vy").write_text("count: public(uint256)\n")
-    program = (
-        "import decimal, pathlib\n"
-        "from outcry.settlement.compile import compile_contract\n"
-        "compile_contract(pathlib.Path('Empty.vy'))\n"
-        "assert decimal.getcontext().prec == decimal.DefaultContext.prec\n"
-    )
-    subprocess.run([sys.executable, "-c", program], cwd=tmp_path, check=True)

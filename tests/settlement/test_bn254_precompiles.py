@@ -60,6 +60,7 @@ def run(precompile, data):
     return spent, computation.output
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("name", GOOD | BAD)
 def test_answers_refusals_and_prices_are_the_same(name):
     address, data = (GOOD | BAD)[name]

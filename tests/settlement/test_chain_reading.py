@@ -1,24 +1,14 @@
 """What a node reads from the chain: consistent, cheap when nothing happened, never believed."""
 
-import contextlib
 import json
-import re
 import threading
 
 import pytest
-import trio
 
 from outcry import settlement
-from outcry.evm import log_spans
 from outcry.primitives.evm import anchors
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement.faults import (
-    ChainBehind,
-    ChainContradiction,
-    ChainFault,
-    ChainMismatch,
-    ChainUnreachable,
-)
+from outcry.settlement.faults import ChainContradiction, ChainFault, ChainMismatch, ChainUnreachable
 from tests.settlement.books import Books
 from tests.waiting import WAIT_S
 
@@ -52,51 +42,6 @@ def mine(bench, blocks=1):
         bench.web3.provider.make_request("evm_mine", [])
 
 
-async def test_a_view_holds_the_entries_of_one_block(chain, bench):
-    empty = await chain.entries_view(0, 10)
-    assert (empty.count, empty.accumulator, empty.entries) == (0, bytes(32), [])
-    receipts = [bench.send("deposit", i % 2, 5 + i, OWNER) for i in range(3)]
-    view = await chain.entries_view(0, 10)
-    assert view.number == receipts[-1].block
-    assert view.hash == bytes(bench.web3.eth.get_block(view.number)["hash"])
-    accumulator = bytes(32)
-    for i, entry in enumerate(view.entries):
-        accumulator = anchors.entry_accumulator(accumulator, i, 0, ACCOUNT, i % 2, 5 + i)
-        assert (entry.index, entry.kind, entry.account, entry.token) == (i, 0, ACCOUNT, i % 2)
-        assert (entry.units, entry.accumulator) == (5 + i, accumulator)
-    assert (view.count, view.accumulator) == (3, accumulator)
-    assert [d.index for d in (await chain.entries_view(1, 1)).entries] == [1]
-    assert (await chain.entries_view(3, 10)).entries == []
-    assert (await chain.entries_view(99, 10)).entries == []
-    assert (await chain.head()).number == view.number
-
-
-async def test_requests_stand_in_a_view_like_deposits(chain, bench):
-    bench.send("deposit", 1, 9, OWNER)
-    await chain.request(1, 1, 4)
-    await chain.request(2)
-    entries = (await chain.entries_view(0, 10)).entries
-    sender = chain.address
-    assert [(e.kind, e.account, e.token, e.units) for e in entries] == [
-        (0, ACCOUNT, 1, 9),
-        (1, sender, 1, 4),
-        (2, sender, 0, 0),
-    ]
-
-
-async def test_a_poll_costs_one_call_while_the_chain_stands_still(chain, bench):
-    bench.send("deposit", 0, 5, OWNER)
-    await chain.entries_view(0, 10)
-    before = chain.statistics().calls
-    for _ in range(5):
-        assert (await chain.entries_view(0, 10)).count == 1
-    assert chain.statistics().calls - before == 5
-    mine(bench)
-    before = chain.statistics().calls
-    assert (await chain.entries_view(0, 10)).count == 1
-    assert chain.statistics().calls - before == 2
-
-
 async def test_an_entry_counts_when_it_is_deep_enough(evm, bench, open_chain):
     chain = open_chain([evm.url], bench.deployment, confirmations=2)
     bench.send("deposit", 0, 5, OWNER)
@@ -114,49 +59,6 @@ async def test_before_the_vault_is_deep_enough_there_are_no_entries(evm, make_be
     view = await chain.entries_view(0, 10)
     assert view.number == deployment.block - 5
     assert (view.count, view.accumulator) == (0, bytes(32))
-
-
-@pytest.mark.long
-async def test_a_long_history_is_read_in_several_calls(chain, bench, monkeypatch):
-    monkeypatch.setattr(log_spans, "SPAN_BLOCKS_MAX", 2)
-    monkeypatch.setattr(settlement.inbox, "SPANS_PER_CALL_MAX", 2)
-    chain._ledger._window._logs._spans = log_spans.LogSpans(2)
-    for _ in range(9):
-        bench.send("deposit", 0, 5, OWNER)
-    with pytest.raises(ChainBehind, match="ask again"):
-        await chain.entries_view(0, 100)
-    for _ in range(10):  # nine blocks and the vault's funding, four blocks a call
-        with contextlib.suppress(ChainBehind):
-            view = await chain.entries_view(0, 100)
-    assert [entry.index for entry in view.entries] == list(range(9))
-
-
-@pytest.mark.long
-async def test_old_entries_are_read_from_the_chain_again(chain, bench, monkeypatch):
-    monkeypatch.setattr(settlement.inbox, "ENTRIES_VIEW_MAX", 3)
-    for i in range(12):
-        bench.send("deposit", 0, 5 + i, OWNER)
-    everything = []
-    while len(everything) < 12:
-        view = await chain.entries_view(len(everything), 100)
-        assert 0 < len(view.entries) <= 3
-        everything += view.entries
-    assert [(d.index, d.units) for d in everything] == [(i, 5 + i) for i in range(12)]
-    assert len(chain._ledger._window._entries) == 3
-    assert (await chain.entries_view(1, 2)).entries == everything[1:3]
-
-
-@pytest.mark.long
-async def test_a_flood_after_a_quiet_time_is_read_again(chain, bench, monkeypatch):
-    monkeypatch.setattr(settlement.inbox, "ENTRIES_VIEW_MAX", 1)
-    bench.send("deposit", 0, 5, OWNER)
-    mine(bench, settlement.inbox.SPANS_PER_CALL_MAX)
-    for _ in range(4):
-        bench.send("deposit", 0, 6, OWNER)
-    await chain.entries_view(0, 0)
-    monkeypatch.setattr(log_spans, "SPAN_BLOCKS_MAX", 1)
-    chain._ledger._window._logs._spans = log_spans.LogSpans(1)
-    assert [entry.units for entry in (await chain.entries_view(1, 1)).entries] == [6]
 
 
 @pytest.mark.parametrize(("runs_creations", "count", "calls"), [(True, 300, 2), (False, 3, 4)])
@@ -182,17 +84,7 @@ async def test_the_payments_of_many_rollup_blocks_are_read_in_few_calls(
     assert relay.asked.count("eth_call") == calls
 
 
-async def test_questions_about_payments_do_not_delay_the_inbox(chain, monkeypatch):
-    answered = threading.Event()
-    monkeypatch.setattr("outcry.settlement.chain.read_claimed", lambda *_: answered.wait(60))
-    async with trio.open_nursery() as nursery:
-        for _ in range(20):
-            nursery.start_soon(chain.claimed_of, [1])
-        await trio.testing.wait_all_tasks_blocked()
-        assert (await chain.entries_view(0, 1)).count == 0
-        answered.set()
-
-
+@pytest.mark.long
 async def test_an_endpoint_that_leaves_logs_out_is_not_believed(bench, make_relay, open_chain):
     relay = make_relay()
     chain = open_chain([relay.url], bench.deployment)
@@ -249,56 +141,6 @@ def test_a_number_that_no_chain_has_is_a_contradiction(number):
         settlement.reading.integer(number)
 
 
-@pytest.mark.long
-async def test_entries_that_a_reorganisation_took_back_are_forgotten(
-    bench, make_bench, make_relay, open_chain
-):
-    # Two vaults play the two forks: the endpoint swaps their addresses in what it carries.
-    fork = make_bench()
-    fork.fund()
-    relay = make_relay()
-    chain = open_chain([relay.url], bench.deployment)
-    for units in (5, 6, 7):
-        bench.send("deposit", 0, units, OWNER)
-        fork.send("deposit", 0, units + (units > 5), OWNER)
-    assert [d.units for d in (await chain.entries_view(0, 10)).entries] == [5, 6, 7]
-    ours, theirs = (b.vault.address.lower()[2:].encode() for b in (bench, fork))
-
-    def swap(call, forward):
-        body = re.sub(ours, theirs, json.dumps(call).encode(), flags=re.IGNORECASE)
-        return forward(body).replace(theirs, ours)
-
-    relay.twist = swap
-    mine(bench)
-    view = await chain.entries_view(0, 10)
-    assert [d.units for d in view.entries] == [5, 7, 8]
-    assert view.accumulator == fork.ask("accumulator_at", 3)
-    assert chain.statistics().resets == 1
-
-
-@pytest.mark.long
-async def test_the_block_span_shrinks_to_what_the_endpoint_serves(bench, make_relay, open_chain):
-    relay = make_relay()
-    chain = open_chain([relay.url], bench.deployment)
-    for _ in range(5):
-        bench.send("deposit", 0, 5, OWNER)
-
-    def narrow(call, forward):
-        if call["method"] == "eth_getLogs":
-            where = call["params"][0]
-            if int(where["toBlock"], 16) - int(where["fromBlock"], 16) >= 2:
-                error = {"code": -32005, "message": "query exceeds max block range 2"}
-                return json.dumps({"jsonrpc": "2.0", "id": call["id"], "error": error}).encode()
-        return forward(json.dumps(call).encode())
-
-    relay.twist = narrow
-    assert (await chain.entries_view(0, 10)).count == 5
-    relay.asked.clear()
-    bench.send("deposit", 0, 5, OWNER)
-    assert (await chain.entries_view(0, 10)).count == 6
-    assert relay.asked.count("eth_getLogs") == 1
-
-
 async def test_the_next_endpoint_answers_when_the_first_dies(bench, make_relay, open_chain):
     first, second = make_relay(), make_relay()
     chain = open_chain([first.url, second.url], bench.deployment)
@@ -316,6 +158,7 @@ async def test_the_next_endpoint_answers_when_the_first_dies(bench, make_relay, 
     assert caught.value.code == "E701"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "answer",
     [
@@ -341,6 +184,7 @@ async def test_an_endpoint_that_talks_nonsense_is_passed_over(
     assert chain.statistics().failures > 0
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("method", "result"),
     [

@@ -58,6 +58,7 @@ def test_an_interrupted_deployment_goes_on_and_nothing_happens_twice(deployer, o
     assert deployer._web3.eth.get_balance("0x" + SOMEBODY.hex()) == owned + WEI
 
 
+@pytest.mark.long
 def test_the_vault_is_where_it_was_to_be_and_what_it_was_to_be(evm, deployer, order):
     deployment = deployer.carry_out(deployer.prepare(order))
     found = inspect([evm.url], deployment.vault_bytes, order.signers)
@@ -69,6 +70,7 @@ def test_the_vault_is_where_it_was_to_be_and_what_it_was_to_be(evm, deployer, or
     ]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("version", [1, 2])
 def test_both_versions_of_the_vault_are_known(evm, deployer, order, version):
     deployment = deployer.deploy(order.signers, order.tokens, version=version)
@@ -97,6 +99,7 @@ def test_a_vault_that_thieves_signed_for_before_its_founders_is_found_out(make_b
     assert (found.signers_hash, found.is_genuine) == (signers_hash(order.signers), False)
 
 
+@pytest.mark.long
 def test_a_vault_whose_storage_was_not_empty_is_found_out(make_bench):
     bench = make_bench()
     code = bytes(bench.web3.eth.get_code(bench.vault.address))

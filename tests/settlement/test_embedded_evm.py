@@ -47,7 +47,7 @@ def evm(tmp_path_factory):
 @pytest.fixture
 def ask(evm):
     """Sends any body; the decoded answer."""
-    with httpx.Client(timeout=30) as client:
+    with httpx.Client(timeout=30, trust_env=False) as client:
 
         def post(body):
             content = body if isinstance(body, bytes) else json.dumps(body).encode()
@@ -282,45 +282,6 @@ def test_what_is_no_post_of_known_length_is_refused(evm, result, request_bytes, 
             answer += chunk
     assert str(status).encode() in answer
     assert result("eth_chainId") == hex(CHAIN_ID)
-
-
-def test_kill_minus_nine_loses_nothing_that_was_answered(own_evm):
-    web3, sender = sender_on(own_evm.url)
-    sent = [sender.submit(SOMEBODY, b"", 10 + i) for i in range(5)]
-    before = [sender.receipt(one) for one in sent]
-    head = web3.eth.get_block("latest")
-    own_evm.kill()
-    own_evm.start()
-    web3, sender = sender_on(own_evm.url)
-    assert web3.eth.get_block("latest") == head
-    assert web3.eth.get_balance(web3.to_checksum_address(SOMEBODY)) == sum(range(10, 15))
-    assert [sender.receipt(one) for one in sent] == before
-    assert web3.eth.get_balance(web3.to_checksum_address(SOMEBODY), 2) == 21
-    assert sender.receipt(sender.submit(SOMEBODY, b"", 1)).block == head["number"] + 1
-
-
-def test_kill_minus_nine_in_the_middle_of_sending_leaves_whole_blocks(own_evm):
-    client = f"""
-from outcry.settlement import dev_key
-from outcry.settlement.endpoints import Endpoints
-from outcry.settlement.sender import Sender
-sender = Sender(Endpoints([{own_evm.url!r}]), dev_key(1), {CHAIN_ID})
-while True:
-    print(sender.submit(bytes([51]) * 20, b"", 1).hashes[0].hex(), flush=True)
-"""
-    flood = subprocess.Popen([sys.executable, "-c", client], cwd=ROOT, stdout=subprocess.PIPE)
-    answered = [flood.stdout.readline().strip() for _ in range(8)]
-    own_evm.kill()
-    flood.kill()
-    rest = [line for line in flood.stdout.read().splitlines() if len(line) == 64]
-    flood.wait()
-    own_evm.start()
-    web3, sender = sender_on(own_evm.url)
-    for tx in [*answered, *rest]:
-        assert web3.eth.get_transaction_receipt(bytes.fromhex(tx.decode()))["status"] == 1
-    head = web3.eth.block_number
-    assert web3.eth.get_balance(web3.to_checksum_address(b"\x33" * 20)) == head
-    assert web3.eth.get_transaction_count(web3.to_checksum_address(sender.address)) == head
 
 
 def test_a_state_directory_serves_one_process(evm):

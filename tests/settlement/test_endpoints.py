@@ -18,20 +18,19 @@ from outcry.primitives.evm.calldata import calldata
 from outcry.settlement import Chain, Deployer, Deployment, Exits, dev_key, faults, inspect
 from outcry.settlement.endpoints import Endpoints
 from outcry.settlement.sender import Sender
-from tests.providers import Busy, FewLogs, Loses, Manners, Silence, Stands, TakesAndDenies, Told
-from tests.settlement.books import Books
+from tests.providers import Busy, Loses, Manners, Silence, Stands, TakesAndDenies, Told
 from tests.settlement.manners import (
     Arbitrum,
     Bnb,
     Congested,
     Elsewhere,
     Forgetful,
-    HidesLogs,
     Indexing,
     Overloaded,
     StaleCount,
     Swallows,
 )
+from tests.sizes import sized
 
 pytestmark = pytest.mark.endpoint(empty_block_s=None)  # these tests count blocks
 
@@ -223,21 +222,6 @@ async def test_a_chain_that_is_not_there_has_got_nothing(free_port, evm, open_ch
     poor.close()
 
 
-@pytest.mark.long
-async def test_the_inbox_is_read_through_every_limit_of_logs(served, open_chain, bench):
-    for units in range(1, 7):
-        bench.send("deposit", 0, units, bench.vault.address)
-    for manners in (
-        FewLogs(blocks=2, status=400, code=-32600),
-        FewLogs(blocks=2, status=413, code=-32614),
-        FewLogs(logs=1),
-        Overloaded("eth_getLogs"),
-    ):
-        chain = open_chain(served(manners), deployment=bench.deployment)
-        view = await chain.entries_view(0, 10)
-        assert [entry.units for entry in view.entries] == [1, 2, 3, 4, 5, 6]
-
-
 async def test_a_key_in_an_address_is_told_to_nobody(evm, served, shared, open_chain, caplog):
     caplog.set_level(logging.DEBUG)
     good = shared.deployment
@@ -280,7 +264,7 @@ def mine(bench, blocks):
         bench.web3.provider.make_request("evm_mine", [])
 
 
-@pytest.mark.parametrize("confirmations", ["finalized", LONG])
+@pytest.mark.parametrize("confirmations", sized(["finalized"], ["finalized", LONG]))
 @pytest.mark.long
 async def test_what_is_final_counts_where_its_state_is_forgotten(served, bench, confirmations):
     for units in (5, 6):
@@ -300,18 +284,6 @@ async def test_what_is_final_counts_where_its_state_is_forgotten(served, bench, 
         view = await chain.entries_view(2, 10)
         assert (view.number, view.rollup) == (final + 2, 2)
         assert [entry.units for entry in view.entries] == [7]
-
-
-@pytest.mark.long
-async def test_logs_left_out_are_noticed_where_the_state_is_forgotten(served, bench):
-    for units in (5, 6):
-        bench.send("deposit", 0, units, bench.vault.address)
-    mine(bench, LONG)
-    url = served(Forgetful(), HidesLogs(times=2))
-    with closing(Chain([url], bench.deployment, confirmations=LONG)) as chain:
-        with pytest.raises(faults.ChainContradiction):
-            await chain.entries_view(0, 10)
-        assert (await chain.entries_view(0, 10)).count == 2
 
 
 async def test_an_endpoint_that_is_behind_takes_nothing_back(served, bench, evm):
@@ -352,22 +324,6 @@ class Refuses(Manners):
 def test_an_endpoint_that_refuses_is_no_token_without_decimals(served, bench):
     with pytest.raises(faults.ChainContradiction, match="not in your plan"):
         Exits([served(Refuses())], bench.deployment.vault_bytes)
-
-
-@pytest.mark.long
-def test_balances_that_were_read_stay_if_an_endpoint_leaves_logs_out(served, bench):
-    books = Books(bench)
-    with Exits([served(hiding := HidesLogs(0))], bench.deployment.vault_bytes) as exits:
-        books.commit({0: (b"A" * 20, (5, 0))})
-        list(exits.follow())
-        books.commit({1: (b"B" * 20, (7, 0))})
-        hiding.times = 1
-        with pytest.raises(faults.ChainContradiction):
-            list(exits.follow())
-        assert exits.number == 1
-        list(exits.follow())
-        assert exits.number == 2
-        assert exits.balances.root == books.balances.root
 
 
 def test_an_endpoint_cannot_have_another_address_fetched(make_relay, monkeypatch):

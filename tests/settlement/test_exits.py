@@ -4,7 +4,6 @@ import json
 import re
 import subprocess
 import sys
-import time
 from contextlib import ExitStack
 
 import pytest
@@ -15,7 +14,7 @@ from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement import Exits
 from outcry.settlement.faults import TransactionReverted
 from outcry.settlement.publication import PublishedWithdrawal
-from tests.providers import Busy, FewLogs, Manners
+from tests.providers import FewLogs, Manners
 from tests.settlement.books import Books
 from tests.settlement.manners import (
     Arbitrum,
@@ -25,6 +24,7 @@ from tests.settlement.manners import (
     Overloaded,
     Stretched,
 )
+from tests.sizes import sized
 
 ALICE, BOB, CAROL = (EvmKey(bytes([number]) * 32).address for number in (1, 2, 3))
 SILENCE_S = 1_000
@@ -96,25 +96,6 @@ def test_after_the_stop_everybody_takes_everything(books):
         assert [payment for one in everybody for payment in one.payments()] == []
 
 
-def test_withdrawals_are_paid_while_the_exchange_goes_on(books):
-    deposit(books, ALICE, 100, 0)
-    books.commit({0: (ALICE, (70, 0))}, [PublishedWithdrawal(ALICE, 0, 30)])
-    with read(books, ALICE) as alice:
-        assert not alice.standing().is_due
-        later, claim = alice.payments()
-        assert (pay(books, claim), pay(books, later)) == ("", "not stopped")
-        assert owned(books, ALICE)[0] == 30
-
-
-@pytest.mark.long
-def test_many_units_of_one_token_keep_no_withdrawal_of_another_waiting(books):
-    deposit(books, ALICE, 100, 1)
-    paid = [PublishedWithdrawal(ALICE, 0, units) for units in (7, 9, 8)]
-    books.commit({0: (ALICE, (76, 0))}, [*paid, PublishedWithdrawal(ALICE, 1, 1)])
-    with read(books, ALICE) as alice:
-        assert [item.units for item in alice.payments() if item.way == "claim"] == [9, 1, 8, 7]
-
-
 @pytest.mark.long
 def test_a_request_that_is_left_out_ends_the_exchange(books):
     deposit(books, ALICE, 100, 0)
@@ -129,16 +110,6 @@ def test_a_request_that_is_left_out_ends_the_exchange(books):
         assert standing.is_due
         assert send(books, standing.stop_data)
         assert alice.standing().stopped
-
-
-@pytest.mark.long
-def test_a_request_that_was_answered_ends_nothing(books):
-    books.bench.send("request", 3, 0, 0)
-    books.bench.advance(SILENCE_S + 1)
-    books.commit({0: (ALICE, (0, 0))})
-    with read(books) as exits:
-        assert not exits.standing().is_due
-        assert list(exits.payments()) == []
 
 
 @pytest.fixture
@@ -206,14 +177,14 @@ def shown(told):
     return [bytes.fromhex(data) for data in re.findall("data  0x([0-9a-f]+)", told)]
 
 
-@pytest.mark.parametrize(
-    ("manners", "questions"),
-    [
-        ([Stretched(50_000), FewLogs(blocks=10, status=400, code=-32600)], 300),
-        ([Stretched(20), Forgetful(), FewLogs(blocks=5, status=413, code=-32614)], 300),
-        ([Stretched(1_000), FewLogs(logs=1)], 120),
-    ],
-)
+WORST_ENDPOINTS = [
+    ([Stretched(50_000), FewLogs(blocks=10, status=400, code=-32600)], 300),
+    ([Stretched(20), Forgetful(), FewLogs(blocks=5, status=413, code=-32614)], 300),
+    ([Stretched(1_000), FewLogs(logs=1)], 120),
+]
+
+
+@pytest.mark.parametrize(("manners", "questions"), sized(WORST_ENDPOINTS[:1], WORST_ENDPOINTS))
 @pytest.mark.process
 @pytest.mark.endpoint(states=None, log_blocks=None)
 def test_the_way_out_is_found_through_the_worst_endpoint(
@@ -233,17 +204,6 @@ def paid(books):
 
 
 @pytest.mark.process
-def test_the_program_goes_on_where_it_was_stopped(books, paid, alone, served):
-    vault, owner, _ = paid
-    url = served(manners := Manners())
-    alone(url, vault, owner)
-    deposit(books, ALICE, 3, 0)
-    manners.asked.clear()
-    assert shown(alone(url, vault, owner)) == owed(books, ALICE)
-    assert manners.asked["eth_getLogs"] == 1
-
-
-@pytest.mark.process
 def test_what_was_noted_of_another_history_is_read_anew(paid, alone, tmp_path, evm):
     vault, owner, wanted = paid
     other = BalanceTable(1, b"another state".ljust(32), 1, 2, 0, b"", [], {})
@@ -251,39 +211,22 @@ def test_what_was_noted_of_another_history_is_read_anew(paid, alone, tmp_path, e
     assert shown(alone(evm.url, vault, owner)) == wanted
 
 
-def test_another_endpoint_takes_over(paid, alone, evm, free_port):
+@pytest.mark.process
+def test_the_program_copes_with_faulty_endpoints_and_shows_no_key(
+    paid, alone, evm, served, free_port, tmp_path
+):
     vault, owner, wanted = paid
-    assert shown(alone(f"http://127.0.0.1:{free_port},{evm.url}", vault, owner)) == wanted
-
-
-def test_an_endpoint_of_another_chain_is_passed_over(paid, alone, evm, served):
-    vault, owner, wanted = paid
-    assert shown(alone(f"{served(Elsewhere())},{evm.url}", vault, owner)) == wanted
-
-
-def test_logs_that_an_endpoint_leaves_out_are_asked_for_again(paid, alone, served):
-    vault, owner, wanted = paid
-    assert shown(alone(served(HidesLogs()), vault, owner)) == wanted
-
-
-@pytest.mark.long
-def test_an_endpoint_is_asked_again_when_it_wants_to_be(paid, alone, served):
-    vault, owner, wanted = paid
-    begun = time.monotonic()
-    url = served(Busy("eth_getLogs", status=429, retry_after="2"))
-    assert shown(alone(url, vault, owner)) == wanted
-    assert time.monotonic() - begun >= 2
-
-
-@pytest.mark.long
-def test_an_endpoint_that_is_overloaded_is_asked_again(paid, alone, served):
-    vault, owner, wanted = paid
-    assert shown(alone(served(Overloaded("eth_getLogs")), vault, owner)) == wanted
-
-
-def test_where_contracts_know_only_the_parent_chain_the_first_block_is_found(paid, alone, served):
-    vault, owner, wanted = paid
-    assert shown(alone(served(Arbitrum()), vault, owner)) == wanted
+    for endpoints in (
+        f"http://127.0.0.1:{free_port},{evm.url}",
+        f"{served(Elsewhere())},{evm.url}",
+        served(HidesLogs()),
+        served(Overloaded("eth_getLogs")),
+        served(Arbitrum()),
+    ):
+        assert shown(alone(endpoints, vault, owner)) == wanted
+        for progress in tmp_path.glob("read-*"):
+            progress.unlink()
+    assert "secret" not in alone(evm.url + "/v2/secret", vault, owner)
 
 
 @pytest.mark.process
@@ -304,8 +247,3 @@ def test_nothing_is_read_if_the_vault_was_told_nothing_since_the_kit_was_saved(
     told = alone(url, **kit, steps=[{"what": "5 USD", "data": "0x1234"}])
     assert shown(told) == [b"\x12\x34"]
     assert not manners.asked["eth_getLogs"]
-
-
-def test_the_program_shows_no_endpoint_with_its_key(paid, alone, evm):
-    vault, owner, _ = paid
-    assert "secret" not in alone(evm.url + "/v2/secret", vault, owner)

@@ -37,6 +37,7 @@ def test_the_faucet_fills_an_account_up_and_no_further(new_evm):
     assert (len(first["transactions"]), second["transactions"]) == (3, [])
 
 
+@pytest.mark.long
 def test_the_faucet_refuses_a_flood(new_evm):
     answers = [ask(new_evm, {"address": NEWCOMER}) for _ in range(SERVINGS_PER_MINUTE_MAX + 1)]
     assert [answer.status_code for answer in answers[-2:]] == [200, 429]

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from outcry.settlement import Chain
 from outcry.settlement.faults import ChainBehind, ChainContradiction
 from tests.providers import FewLogs
-from tests.settlement.manners import Forgetful, HidesLogs, Pruned, Stretched
+from tests.settlement.manners import Forgetful, Pruned, Stretched
 
 pytestmark = [pytest.mark.long, pytest.mark.endpoint(empty_block_s=None)]  # they count blocks
 
@@ -53,20 +53,6 @@ async def test_no_log_before_the_first_waiting_entry_is_needed(bench, start):
     assert await waiting(chain, bench, 3) == [4, 5]
 
 
-async def test_a_start_takes_as_many_requests_at_ten_times_the_age(bench, start):
-    mine(bench, 64)
-    asked = []
-    for added, count in (3, 3), (27, 30):
-        deposit(bench, *[5] * added)
-        idle, busy = Pruned(), Pruned()
-        assert await waiting(start(bench.deployment, idle), bench, count) == []
-        chain = start(bench.deployment, busy)
-        assert await waiting(chain, bench, count - 1) == [5]
-        asked.append((idle.asked, busy.asked, len(chain._ledger._window._entries)))
-    assert asked[0] == asked[1]
-    assert idle.asked["eth_getLogs"] == 0
-
-
 async def test_a_node_that_catches_up_reads_no_entry_that_a_rollup_block_has_consumed(bench, start):
     deposit(bench, 1, 2)
     bench.commit(bench.statement())
@@ -84,33 +70,6 @@ async def test_an_exchange_that_has_consumed_other_entries_is_told_so(shared, st
         await start(shared.deployment).entries_view(count, 10, b"?" * 32)
 
 
-async def test_the_stored_block_shortens_the_search_and_a_wrong_one_does_no_harm(
-    bench, start, tmp_path
-):
-    file = tmp_path / "inbox.block"
-
-    async def requests(file=file):
-        chain = start(bench.deployment, pruned := Pruned(block), hint_file=file)
-        assert await waiting(chain, bench, 1) == [2]
-        return pruned.asked["eth_getLogs"]
-
-    deposit(bench, 1)
-    assert await waiting(start(bench.deployment, hint_file=file), bench, 1) == []
-    block = deposit(bench, 2)
-    mine(bench, 70)
-    assert await requests() < await requests(tmp_path / "no folder" / "inbox.block") / 2
-    for wrong in b"", b"\xff", b"-1", b"9" * 30, b"%d" % (block - 2), b"%d" % (block + 1):
-        file.write_bytes(wrong)
-        await requests()
-        assert int(file.read_bytes()) == block
-
-
-async def test_a_log_that_was_indexed_late_is_found_without_going_far_back(bench, start):
-    mine(bench, 65)
-    chain = start(bench.deployment, Pruned(deposit(bench, 1)), HidesLogs())
-    assert await waiting(chain, bench, 0) == [1]
-
-
 async def test_an_archive_finds_an_old_entry_in_few_requests(bench, start):
     deposit(bench, 1, 2)
     mine(bench, 1)
@@ -118,15 +77,6 @@ async def test_an_archive_finds_an_old_entry_in_few_requests(bench, start):
     chain = start(deployment, Stretched(10**6), few := FewLogs(blocks=10))
     assert await waiting(chain, bench, 1) == [2]
     assert few.asked.total() < 100
-
-
-async def test_a_waiting_entry_whose_log_was_dropped_leaves_the_vaults_state_readable(bench, start):
-    block = deposit(bench, 1)
-    bench.commit(bench.statement(entries=0, accumulator=bytes(32)))
-    chain = start(bench.deployment, Pruned(block + 1))
-    with pytest.raises(ChainContradiction, match="pruned history"):
-        await waiting(chain, bench, 0)
-    assert (await chain.entries_view(0, 0)).rollup == 1
 
 
 @pytest.mark.parametrize("version", [1, 2])

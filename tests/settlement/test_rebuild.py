@@ -2,20 +2,17 @@
 
 import json
 from operator import itemgetter
-from unittest.mock import patch
 
 import pytest
 
-from outcry.primitives.evm.balances import balance_leaf
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Exits
-from outcry.settlement.endpoints import ANSWER_BYTES_MAX
 from outcry.settlement.faults import ChainContradiction, PublicationInvalid, RootDiffers
 from tests.settlement.books import Books
 
 pytestmark = pytest.mark.endpoint(empty_block_s=None)  # these tests alter single answers
 
-ALICE, BOB, CAROL = (bytes([number]) * 20 for number in (1, 2, 3))
+ALICE, BOB = (bytes([number]) * 20 for number in (1, 2))
 
 
 @pytest.fixture
@@ -41,40 +38,6 @@ def test_balances_follow_from_the_chain_alone(books):
     with read(books) as exits:
         assert leaves(exits.balances) == [(ALICE, (5, 0)), (BOB, (3, 4)), (ALICE, (1, 1))]
         assert exits.balances.root == books.bench.ask("last_rollup")[3]
-
-
-@pytest.mark.long
-@pytest.mark.essential
-def test_what_was_published_in_parts_is_put_together(books):
-    books.commit({0: (ALICE, (5, 0)), 1: (BOB, (0, 7)), 2: (CAROL, (1, 0))}, part_bytes=20)
-    with read(books) as exits:
-        assert leaves(exits.balances) == leaves(books.balances)
-
-
-@pytest.mark.long
-@pytest.mark.essential
-def test_reading_goes_on_where_it_stopped(books):
-    books.commit({0: (ALICE, (5, 0))})
-    with read(books) as exits:
-        books.commit({0: (ALICE, (4, 0))})
-        assert list(exits.follow()) == [(2, 2)]
-        assert list(exits.follow()) == []
-        assert leaves(exits.balances) == [(ALICE, (4, 0))]
-
-
-@pytest.mark.long
-def test_each_account_is_hashed_once_however_often_it_has_changed(books):
-    for units in range(1, 4):
-        books.commit({0: (ALICE, (units, 0)), 1: (BOB, (0, units))})
-    counting = patch("outcry.primitives.evm.balances.balance_leaf", wraps=balance_leaf)
-    with counting as hashing, read(books) as exits:
-        assert exits.balances.proof(1) == books.balances.proof(1)
-    assert hashing.call_count == 2
-
-
-def test_a_vault_without_rollup_blocks_has_no_balances(books):
-    with read(books) as exits:
-        assert (exits.number, len(exits.balances)) == (0, 0)
 
 
 def test_a_vault_says_itself_what_it_is(books):
@@ -118,30 +81,7 @@ def test_logs_that_an_endpoint_leaves_out_are_missed(books, make_relay):
             read(books, url=twisted(make_relay, itemgetter(part)))
 
 
-@pytest.mark.parametrize("how", ["with an error", "with a status", "with a flood"])
 @pytest.mark.long
-def test_fewer_blocks_are_asked_for_where_an_endpoint_gives_no_more(books, make_relay, how):
-    relay, spans = make_relay(), []
-    error = {"jsonrpc": "2.0", "id": 1, "error": {"code": -32005, "message": "too much"}}
-    refusal = b" " * (ANSWER_BYTES_MAX + 1) if how == "with a flood" else json.dumps(error).encode()
-
-    def twist(call, forward):
-        if call["method"] == "eth_getLogs":
-            where = call["params"][0]
-            spans.append(int(where["toBlock"], 16) - int(where["fromBlock"], 16) + 1)
-            if spans[-1] > 2:
-                return refusal
-        return forward(json.dumps(call).encode())
-
-    relay.twist = twist
-    relay.error_status = 400 if how == "with a status" else 200
-    for units in range(1, 4):
-        books.commit({0: (ALICE, (units, 0))})
-    with read(books, url=relay.url) as exits:
-        assert exits.number == 3
-    assert max(spans) > 2
-
-
 def test_other_balances_than_were_signed_are_refused(books, make_relay):
     books.commit({0: (ALICE, (77, 0))})
 

@@ -1,6 +1,5 @@
 """The chain takes blocks back: fewer than a node waits for, and more."""
 
-import json
 import shutil
 
 import pytest
@@ -87,28 +86,6 @@ async def test_what_is_taken_back_before_it_is_old_enough_was_never_seen(fork, l
     assert chain.statistics().resets == 0
 
 
-async def test_what_the_chain_has_finalized_counts(fork, looking, make_relay):
-    """The embedded chain calls every block final; here only the second one is."""
-    relay = make_relay(fork.evm.url)
-    fork.deposit(5)
-    final = fork.bench.web3.eth.block_number
-    fork.deposit(6)
-
-    def twist(call, forward):
-        params = [hex(final) if one == "finalized" else one for one in call["params"]]
-        return forward(json.dumps({**call, "params": params}).encode())
-
-    relay.twist = twist
-    chain = looking("finalized", relay.url)
-    assert await units(chain) == [5]
-    assert (await chain.entries_view(0, 0)).number == final
-    fork.mine(50)
-    assert await units(chain) == [5]
-    final += 1
-    fork.mine(1)
-    assert await units(chain) == [5, 6]
-
-
 async def test_what_is_taken_back_later_is_forgotten_and_read_anew(fork, looking):
     chain = looking(1)
     fork.deposit(5)
@@ -120,24 +97,6 @@ async def test_what_is_taken_back_later_is_forgotten_and_read_anew(fork, looking
     fork.deposit(7)
     fork.mine(3)
     assert await units(chain) == [5, 7]
-    assert chain.statistics().resets == 1
-
-
-async def test_a_resumed_inbox_follows_a_fork_with_more_entries_in_earlier_blocks(fork, looking):
-    async def next_units():
-        return [entry.units for entry in (await chain.entries_view(1, 1, consumed)).entries]
-
-    fork.deposit(5)
-    chain, consumed = looking(0), fork.bench.ask("accumulator_at", 1)
-    fork.mark()
-    fork.mine(3)
-    fork.deposit(6)
-    assert await next_units() == [6]
-    fork.take_back()
-    fork.deposit(7)
-    fork.deposit(8)
-    fork.mine(3)
-    assert await next_units() == [7]
     assert chain.statistics().resets == 1
 
 

@@ -7,6 +7,7 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Deployer, TokenDeployment, dev_key, inspect
 from outcry.settlement.deploying.trial import try_token
 from outcry.settlement.faults import TokenUnsound
+from tests.sizes import sized
 
 NOBODY = b"\x42" * 20
 FEE, REFUSES, _, _, LIES, TAKES_MORE = range(1, 7)
@@ -23,7 +24,7 @@ def made(bench, odd_contract):
     return make
 
 
-@pytest.mark.parametrize("mode", [FEE, LIES, TAKES_MORE])
+@pytest.mark.parametrize("mode", sized([FEE], [FEE, LIES, TAKES_MORE]))
 @pytest.mark.exhaustive
 def test_a_token_that_takes_something_on_the_way_is_refused(bench, made, mode):
     contract, token = made("CrookedToken")

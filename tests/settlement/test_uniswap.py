@@ -92,7 +92,7 @@ def replay(shared, odd_contract):
     return made.functions.replay
 
 
-@pytest.mark.parametrize("fee_ppm", SPACINGS)
+@pytest.mark.parametrize("fee_ppm", sized([3_000], SPACINGS))
 def test_amounts_prices_and_fees_are_equal_to_the_unit(shared, factory, replay, fee_ppm):
     key = *(token.address for token in shared.tokens), fee_ppm
     shared.send("createPool", *key, contract=factory)

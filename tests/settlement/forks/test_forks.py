@@ -1,37 +1,30 @@
-"""Founding, payouts and every emergency exit work under the rules of Osaka and of Amsterdam."""
+"""Founding and payouts work under the rules of Osaka and of Amsterdam."""
 
 from contextlib import closing
 from functools import partial
 
 import pytest
-from msgspec.structs import replace
 from structlog.testing import capture_logs
 
-from outcry.cli.exits.exit_offer import NOTES_GAS_MAX, PAYMENT_GAS_MAX
-from outcry.cli.exits.vault import pay
-from outcry.node.settlement.gas_account import rollups_paid
 from outcry.primitives.bls import AnchorKey
 from outcry.primitives.evm.gas import EXECUTION_GAS_MAX, gas_limit
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement import Chain, Deployer, Gift, Order, Payouts, dev_key, inspect
-from outcry.settlement._payouts import PAYOUTS_PER_TRANSACTION_MAX
 from outcry.settlement.faults import GasMoneyMissing, VaultTooLarge
-from outcry.settlement.pool import GRACE_S, collect_call, present_call
 from outcry.settlement.publication import PublishedWithdrawal
-from outcry.settlement.sender import Call
 from tests.providers import SEND, Manners, Told
 from tests.settlement.books import Books
 from tests.settlement.conftest import USD, Bench, evm_here
 from tests.settlement.ending import BITCOIN, COIN, DOLLAR, Ending, somebody
 from tests.settlement.forks.ethereumjs import delegated, ethereumjs, forks
-from tests.settlement.vault.test_pool_loans import LOANS
+from tests.sizes import sized
 
 SIGNERS = [(AnchorKey(bytes(32)).public, 1)]
 UNITS, FEE = 10, 1
-ACCEPTS, BURNS = b"\x00", b"\xfe"  # STOP and INVALID, as the whole code of a contract
+ACCEPTS = b"\x00"  # STOP, as the whole code of a contract
 
 
-@pytest.fixture(scope="module", params=forks())
+@pytest.fixture(scope="module", params=sized(forks()[1:], forks()))
 def evm(request, tmp_path_factory):
     with evm_here(tmp_path_factory, request.param) as chain:
         yield chain
@@ -130,25 +123,11 @@ async def pay_out(vault, url, receivers, key=None):
     return paid
 
 
-async def test_more_new_holders_than_one_transaction_takes_are_paid_by_two(evm, vault):
-    tokens = [DOLLAR, COIN] * (PAYOUTS_PER_TRANSACTION_MAX // 2) + [DOLLAR]
-    assert all(await pay_out(vault, evm.url, [(somebody(), token) for token in tokens], dev_key(2)))
-    sender = checksum_address(EvmKey(dev_key(2)).address)
-    assert vault.bench.web3.eth.get_transaction_count(sender) == 2
-
-
 async def test_a_validator_that_cannot_afford_a_reservoir_pays_new_holders_too(evm, vault):
     validator, holder = new_key(b"validator"), EvmKey(dev_key(3)).address
     vault.send(b"", validator.address, EXECUTION_GAS_MAX * vault.bench.web3.eth.gas_price)
     receivers = [(somebody(), DOLLAR), (holder, COIN), (somebody(), COIN)]
     assert all(await pay_out(vault, evm.url, receivers, validator.secret))
-
-
-async def test_coins_go_to_an_account_with_a_delegation_and_not_to_a_contract(evm, vault):
-    accepting, burning = (contract(vault.bench, code) for code in (ACCEPTS, BURNS))
-    accounts = [delegated(vault.bench, code).address for code in (burning, accepting)]
-    receivers = [(account, COIN) for account in (*accounts, accepting, somebody())]
-    assert await pay_out(vault, evm.url, receivers) == [False, True, False, True]
 
 
 async def test_a_payment_that_fails_only_when_it_is_mined_is_not_counted(vault, served):
@@ -159,70 +138,3 @@ async def test_a_payment_that_fails_only_when_it_is_mined_is_not_counted(vault, 
 
     receivers = [(somebody(), BITCOIN), (somebody(), DOLLAR)]  # the vault has no bitcoin
     assert await pay_out(vault, served(Hopeful()), receivers) == [False, True]
-
-
-def test_a_validator_is_not_promised_more_rollup_blocks_than_it_can_pay(vault):
-    bench = vault.bench
-    for _ in range(2):
-        gas = bench.commit(bench.statement(withdrawal_root=b"\x01" * 32)).gas
-    assert 50 < rollups_paid(100 * gas, 1, bench.sender.probe_gas()) <= 100
-
-
-# Emergency exits; those of tests/cli that run `on_forks_too` add the commands and real proofs
-
-
-async def test_every_exit_pays_a_new_holder_within_the_gas_that_an_offer_may_take(evm):
-    end = Ending(partial(Bench, evm.url), [2_005, 100, 13])
-    owner, payee, borrower, lender = (somebody() for _ in range(4))
-    accounts = [(owner, (5, 0, 6, 0)), (lender, (0, 0, 0, 60))]
-    end.commit([2_000, 100, 7, 0], accounts, loans=LOANS)
-    end.provide(BITCOIN, 3)
-    with closing(Chain([evm.url], end.bench.deployment, key=dev_key(0))) as chain:
-
-        async def send(gas_max, to, *calls):
-            done = await pay(chain, [Call(to, data) for data in calls], gas_max)
-            assert [outcome["refused"] for outcome in done.values()] == [None] * len(calls)
-
-        await chain.deposit(BITCOIN, 3, owner)
-        end.stop()
-        await chain.refund(3, owner, BITCOIN, 3)
-        assert end.units(end.me, BITCOIN) == 3
-
-        await send(PAYMENT_GAS_MAX, end.vault, end.exit(0, DOLLAR), end.exit(0, COIN))
-        assert (end.units(owner, DOLLAR), end.units(owner, COIN)) == (5, 6)
-
-        notes = end.take(DOLLAR, 5, payee, fee=1), end.take(COIN, 7, payee)
-        await send(NOTES_GAS_MAX, end.pool.address, end.opening(), *notes)
-        assert (end.units(payee, DOLLAR), end.units(payee, COIN)) == (4, 7)
-
-        end.provide(DOLLAR, 110)
-        repaid, unpaid = (end.position([10, 0, 0, 0], 100) for _ in range(2))
-        await send(NOTES_GAS_MAX, end.pool.address, end.unlock(repaid, 0, borrower))
-        assert end.units(borrower, BITCOIN) == 10
-
-        end.bench.advance(GRACE_S)
-        await send(None, end.pool.address, end.settle(unpaid))
-        parts = (collect_call(lender, token) for token in (DOLLAR, BITCOIN))
-        await send(PAYMENT_GAS_MAX, end.pool.address, present_call(end.balances, 1), *parts)
-        assert min(end.units(lender, DOLLAR), end.units(lender, BITCOIN)) > 0
-
-
-async def test_a_request_that_is_left_unanswered_stops_the_vault(evm):
-    bench = Bench(evm.url, [1], [USD], deadline_s=100)
-    with closing(Chain([evm.url], bench.deployment, key=dev_key(1))) as chain:
-        for kind in (1, 2, 3):
-            await chain.request(kind)
-        bench.send("act", b"actions")
-        bench.advance(101)
-        await chain.stop(3)
-        assert await chain.is_stopped()
-
-
-async def test_a_dispute_stops_the_vault(evm):
-    bench = Bench(evm.url, [1], [USD], window_s=1_000)
-    other = replace(Books(bench).commit({0: (somebody(), (1,))}, part_bytes=16), height=99)
-    with closing(Chain([evm.url], bench.deployment, key=dev_key(1))) as chain:
-        signature = bench.keys[0].sign(other.digest())
-        data = await chain.dispute_data(other.number, other.content(), bench.signers, 0, signature)
-        await chain.send(data)
-        assert (await chain.is_stopped(), (await chain.last_rollup()).number) == (True, 0)

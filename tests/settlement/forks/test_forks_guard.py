@@ -15,12 +15,13 @@ from tests.settlement.ending import somebody
 from tests.settlement.forks.ethereumjs import CALL_GAS, ethereumjs, forks
 from tests.settlement.forks.test_forks import SIGNERS
 from tests.settlement.guard.bench import WINDOW_S, GuardedBench
+from tests.sizes import sized
 
 # Amsterdam's own cap leaves out new state, so there an endpoint's estimates are the limit.
 GAS_CAPS = {"osaka": EXECUTION_GAS_MAX, "amsterdam": CALL_GAS}
 
 
-@pytest.fixture(scope="module", params=forks())
+@pytest.fixture(scope="module", params=sized(forks()[:1], forks()))
 def rules(request):
     return request.param
 

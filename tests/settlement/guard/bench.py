@@ -37,6 +37,9 @@ class GuardedBench(Bench):
         self.plan = GuardPlan(self.validators.tree.root, **fields)
         times = {"window_s": WINDOW_S, **times}
         super().__init__(url, powers, plans, version=3, guard=self.plan, **times)
+
+    def connect(self, url):
+        super().connect(url)
         self.guard = self._contract("Guard", self.ask("guard"))
 
     def votes(self, kind, number, indexes, validators=None):

@@ -104,20 +104,6 @@ def test_a_window_needs_three_quarters_of_the_blocks(served, chain, chain_id, la
     assert blocks.recommended == recommended
 
 
-@pytest.mark.long
-def test_a_measured_number_is_in_the_vault_and_not_in_the_order(evm, deployer, served, monkeypatch):
-    """So a founding can be continued after the chain's rate has changed."""
-    monkeypatch.setattr(block_rate, "DEVELOPMENT_CHAINS", ())
-    monkeypatch.setattr(block_rate, "SAMPLE_BLOCKS_MIN", 1)
-    deployer.send_gas([b"a" * 20] * (block_rate.SAMPLES + 1), 1)  # a block for each
-    order = replace(ORDER, guard=replace(GUARD, blocks_min=None))
-    with Deployer(served(Timed(lambda n: 12 * n)), dev_key(3)) as measuring:
-        prepared = measuring.prepare(order)
-        assert (prepared.order, measuring.quote(prepared).blocks_min) == (order.hash(), 450)
-    found = inspect([evm.url], deployer.carry_out(prepared).vault_bytes, SIGNERS, TERMS)
-    assert (found.is_genuine, found.guard.blocks_min) == (True, 450)
-
-
 def test_a_number_of_blocks_that_would_freeze_money_is_refused(deployer):
     with pytest.raises(BlocksTooMany):
         deployer.prepare(replace(ORDER, guard=replace(GUARD, blocks_min=10**9)))

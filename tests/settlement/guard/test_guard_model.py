@@ -1,19 +1,22 @@
 """In random histories the contracts accept, refuse and pay what the model does."""
 
+import subprocess
 from collections import Counter
 from functools import partial
 from random import Random
 
 import httpx
 import pytest
+import trio
 
 from outcry.primitives.evm.gas import EXECUTION_GAS_MAX
+from outcry.settlement import wait_ready
+from outcry.settlement.anvil import anvil_command
 from tests.features.states.contracts.machines import MemoryEvm, Refused, RemoteEvm
-from tests.settlement.conftest import REQUEST_DEADLINE_S
+from tests.settlement.conftest import CHAIN_ID, REQUEST_DEADLINE_S
 from tests.settlement.guard.bench import ALLOWANCE
 from tests.settlement.guard.model import Model
 from tests.settlement.guard.rig import BLOCKS_MIN, HOLDINGS, THIEF, USD, Payout, Rig, terms
-from tests.settlement.vault.test_vault_invariants import anvil  # noqa: F401
 from tests.sizes import sized
 
 pytestmark = pytest.mark.long
@@ -187,9 +190,20 @@ def test_the_contracts_follow_the_model_through_outages():
     assert {"claim", "alarm", "confirm", "dispute", "stop", "loss", "deduction"} <= set(accepted)
 
 
+@pytest.fixture
+def anvil(anvil_binary, free_port, tmp_path):
+    """An anvil's address."""
+    url = f"http://127.0.0.1:{free_port}"
+    process = subprocess.Popen(anvil_command(anvil_binary, free_port, tmp_path, CHAIN_ID))
+    trio.run(partial(wait_ready, url, deadline_s=20))
+    yield url
+    process.terminate()
+    process.wait()
+
+
 @pytest.mark.parametrize("seed", range(sized(1, 10)))
 @pytest.mark.extras("anvil")
-def test_the_contracts_follow_the_model_on_another_evm(anvil, seed, monkeypatch):  # noqa: F811
+def test_the_contracts_follow_the_model_on_another_evm(anvil, seed, monkeypatch):
     monkeypatch.setattr("outcry.settlement.endpoints.ANSWER_TIMEOUT_S", REQUEST_DEADLINE_S)
     with ServedEvm(anvil) as evm:
         accepted = History(ServedRig(evm, stakes=STAKES), seed, blocks_min=0).run()

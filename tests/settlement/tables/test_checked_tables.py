@@ -148,22 +148,6 @@ def test_the_newest_true_table_is_found_among_all_that_was_published(scene, tmp_
     assert reader.unchecked == scene.kit_books(tmp_path).unchecked == 5
 
 
-def test_an_exit_from_a_table_takes_as_many_requests_at_ten_times_the_age(scene, served, tmp_path):
-    counts = []
-    for age in (2, 20):
-        while scene.bench.ask("last_rollup")[0] < age - 1:
-            scene.commit()
-        table = scene.replayed().table().untrusted()
-        scene.commit()
-        (tmp_path / TABLE_FILE).write_bytes(table.encode())
-        for saved in tmp_path.glob("read-*"):
-            saved.unlink()
-        url = served(endpoint := Pruned(table.block))
-        assert scene.payments(table, url) == calls(scene.kit_books(tmp_path, url))
-        counts.append(endpoint.asked)
-    assert counts[0] == counts[1]
-
-
 def test_a_published_table_that_omits_a_deposit_hides_no_true_one(scene, tmp_path, monkeypatch):
     for module in (published, exit_books):
         monkeypatch.setattr(module, "UNREAD_ROLLUPS_MIN", 1)

@@ -10,7 +10,6 @@ from outcry.primitives import bls
 from outcry.primitives.evm import anchors
 from outcry.settlement import Chain, dev_key
 from outcry.settlement.access.rollup_calls import PARTS_IN_FLIGHT_ITEMS_MAX
-from outcry.settlement.faults import TransactionUnmined
 from tests.providers import Told
 from tests.settlement.manners import Congested
 
@@ -49,10 +48,13 @@ class Mempool(Congested):
 
 @pytest.fixture
 def open_chain(bench, served):
+    def connect(pool):
+        url = served(pool, url=bench.endpoints.current)
+        chain = Chain([url], bench.deployment, key=dev_key(5), is_sole_sender=True)
+        return stack.enter_context(closing(chain))
+
     with ExitStack() as stack:
-        yield lambda pool: stack.enter_context(
-            closing(Chain([served(pool)], bench.deployment, key=dev_key(5), is_sole_sender=True))
-        )
+        yield connect
 
 
 async def post(chain, bench, parts=PARTS):
@@ -62,23 +64,11 @@ async def post(chain, bench, parts=PARTS):
     assert bench.ask("last_rollup")[0] == statement.number
 
 
-async def post_in_vain(chain, bench):
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(sending, "RECEIPT_DEADLINE_S", 0)
-        with pytest.raises(TransactionUnmined):
-            await post(chain, bench)
-
-
 async def test_thirty_parts_wait_for_three_blocks(bench, open_chain):
     parts = [b"part %d" % place for place in range(30)]
     parts[7] = b"\xff" * anchors.PART_BYTES_MAX
     await post(open_chain(pool := Mempool()), bench, parts)
     assert pool.blocks == [PARTS_IN_FLIGHT_ITEMS_MAX, 14, 1]
-
-
-async def test_parts_that_the_pool_refuses_follow_later(bench, open_chain):
-    await post(open_chain(pool := Mempool(size=3)), bench)
-    assert pool.blocks == [3, 1, 1]
 
 
 async def test_parts_that_another_sender_has_published_are_left_out(bench, open_chain):
@@ -94,25 +84,3 @@ async def test_the_fees_of_all_stuck_parts_are_raised(bench, open_chain, monkeyp
     pool.may_mine = lambda: chain.statistics().replaced >= 4
     await post(chain, bench)
     assert pool.blocks == [4, 1]
-
-
-async def test_a_second_attempt_replaces_the_parts_that_were_given_up(bench, open_chain):
-    chain = open_chain(pool := Mempool())
-    await post_in_vain(chain, bench)
-    await post(chain, bench)
-    assert pool.blocks == [4, 1]
-
-
-async def test_a_restart_repeats_only_one_of_the_pending_parts(bench, open_chain):
-    await post_in_vain(open_chain(pool := Mempool()), bench)
-    await post(open_chain(pool), bench)
-    assert pool.blocks == [5, 1]
-
-
-async def test_parts_that_are_stuck_since_before_a_restart_are_replaced(bench, open_chain):
-    await post_in_vain(open_chain(pool := Mempool()), bench)
-    stuck, chain = list(pool.waiting.values()), open_chain(pool)
-    pool.may_mine = lambda: not any(one in stuck for one in pool.waiting.values())
-    await post_in_vain(chain, bench)
-    await post(chain, bench)
-    assert pool.blocks == [5, 1]

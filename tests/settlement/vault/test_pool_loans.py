@@ -134,6 +134,7 @@ def test_a_pledge_is_paid_once_and_only_for_the_whole_debt_rounded_up(end):
     assert end.refusal(call) == "zero units"
 
 
+@pytest.mark.long
 def test_a_position_without_debt_costs_nothing_and_cannot_be_settled(end):
     owner, position = somebody(), end.position([0, 9, 0, 0], 0)
     end.bench.advance(GRACE_S)

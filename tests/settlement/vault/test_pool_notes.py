@@ -12,7 +12,7 @@ from outcry.settlement.pool import notes_call, open_call
 from tests.exchange.pool_world import GAMMA, KEYS, forge, known_key
 from tests.settlement.conftest import CHAIN_ID
 from tests.settlement.ending import BITCOIN, COIN, DOLLAR, USED, Ending, somebody
-from tests.settlement.vault.test_vault_disputes import WINDOW_S, dispute
+from tests.settlement.vault.test_vault_disputes import WINDOW_S, dispute, only_second_vault
 
 ALICE = b"\x01" * 20
 
@@ -54,6 +54,7 @@ def test_false_proofs_take_what_is_hidden_and_leave_accounts_whole(make_bench):
 
 
 @pytest.mark.long
+@only_second_vault
 def test_after_a_dispute_the_annex_before_it_counts(make_bench):
     end, owner = Ending(make_bench, [100], window_s=WINDOW_S), somebody()
     true, before = end.commit([60, 0, 0]).opening(), end.bench.ask("last_rollup")
@@ -68,6 +69,7 @@ def test_after_a_dispute_the_annex_before_it_counts(make_bench):
     assert (end.units(owner, DOLLAR), end.pool.left(DOLLAR)) == (60, 0)
 
 
+@pytest.mark.long
 def test_only_the_pool_can_use_what_is_set_aside(end):
     assert end.bench.ask("pool") == checksum_address(end.pool.address)
     for name in ("release", "take_in"):

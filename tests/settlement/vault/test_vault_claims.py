@@ -4,6 +4,7 @@ import pytest
 
 from outcry.primitives.evm import anchors, keccak_tree
 from outcry.primitives.secp256k1 import checksum_address
+from tests.sizes import sized
 
 ACCOUNT = b"\x11" * 20
 OWNER = checksum_address(ACCOUNT)
@@ -38,7 +39,7 @@ def fund(bench):
         bench.send("deposit", token, 10**5, OWNER)
 
 
-@pytest.mark.parametrize("size", [3, 1, 256])
+@pytest.mark.parametrize("size", sized([3], [3, 1, 256]))
 @pytest.mark.exhaustive
 def test_every_proof_of_the_tree_is_paid_and_no_other(bench, size):
     fund(bench)
@@ -128,7 +129,7 @@ def test_no_fee_is_more_than_half_whatever_was_signed(bench):
 # Together
 
 
-@pytest.mark.parametrize("size", [7, 1, 100])
+@pytest.mark.parametrize("size", sized([7], [7, 1, 100]))
 @pytest.mark.long
 def test_all_withdrawals_of_a_block_are_paid_together(bench, size):
     fund(bench)
@@ -167,6 +168,7 @@ def test_only_what_was_chosen_is_paid(bench):
     assert bench.refusal("claim", *claim) == "already claimed"
 
 
+@pytest.mark.long
 def test_one_that_cannot_be_paid_holds_up_no_other(bench):
     bench.send("deposit", 0, 100, OWNER)
     made = [(ACCOUNT, 0, 10**6, 0), (ACCOUNT, 9, 5, 0), (ACCOUNT, 0, 60, 0), (ACCOUNT, 0, 40, 0)]

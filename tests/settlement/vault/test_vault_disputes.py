@@ -13,6 +13,9 @@ WINDOW_S = 1_000
 SILENCE_S = 5_000
 ALICE, THIEF = b"\x01" * 20, b"\x66" * 20
 
+only_second_vault = pytest.mark.parametrize("version", [2], indirect=True)
+pytestmark = only_second_vault  # the third has its guard for disputes
+
 
 @pytest.fixture
 def bench(make_bench):

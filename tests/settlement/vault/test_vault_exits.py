@@ -60,6 +60,7 @@ def holds(bench, token):
     return amount // bench.deployment.tokens[token].scale
 
 
+@pytest.mark.long
 def test_silence_ends_it_and_a_rollup_block_breaks_the_silence(live):
     assert live.refusal("stop", NEVER) == "not due"
     live.advance(SILENCE_S // 2)
@@ -88,6 +89,7 @@ def test_a_request_that_is_left_out_ends_it(live):
     live.send("stop", 2)
 
 
+@pytest.mark.long
 def test_after_the_end_nothing_goes_in_any_more(ended):
     owner = checksum_address(OWNERS[0])
     statement = ended.statement()
@@ -97,6 +99,7 @@ def test_after_the_end_nothing_goes_in_any_more(ended):
     assert ended.refusal("stop", NEVER) == "stopped"
 
 
+@pytest.mark.long
 def test_before_the_end_nobody_leaves_by_proof(live, balances):
     live.send("deposit", 0, 100, checksum_address(OWNERS[0]))
     live.commit(live.statement(balance_root=balances.root))
@@ -156,6 +159,7 @@ def test_who_sends_an_exit_gets_what_its_owner_signed(make_bench):
     assert bench.refusal("exit", *exit_) == "already paid"
 
 
+@pytest.mark.long
 def test_a_wrong_exit_is_refused(ended, balances):
     index, owner, units, token, proof = exit_of(balances, 4, 0)
     other = checksum_address(OWNERS[0])
@@ -209,6 +213,7 @@ def test_without_any_rollup_block_every_deposit_goes_back(live):
     assert live.refusal("refund", 3, sender, 0, 0) == "not waiting"
 
 
+@pytest.mark.long
 def test_a_wrong_refund_is_refused(ended):
     owner = checksum_address(OWNERS[3])
     assert ended.refusal("refund", 1, checksum_address(OWNERS[0]), 0, 5) == "not waiting"

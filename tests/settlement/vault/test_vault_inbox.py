@@ -7,6 +7,7 @@ from hypothesis import strategies as st
 from outcry.primitives.evm import anchors
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement import dev_key
+from tests.sizes import sized
 
 ACCOUNT = checksum_address(b"\x11" * 20)
 ZERO = checksum_address(bytes(20))
@@ -21,7 +22,9 @@ requests = st.one_of(
 
 
 @settings(
-    max_examples=8, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture]
+    max_examples=sized(3, 50),
+    deadline=None,
+    suppress_health_check=[HealthCheck.function_scoped_fixture],
 )
 @given(made=st.lists(st.one_of(deposits, requests), min_size=1, max_size=4))
 @pytest.mark.long

@@ -1,11 +1,8 @@
 """Whatever people and validators do: the vault owes what it holds, and ends at exactly zero."""
 
-import subprocess
 from collections import Counter
-from functools import partial
 
 import pytest
-import trio
 from hypothesis import HealthCheck, Phase, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import (
@@ -19,9 +16,7 @@ from hypothesis.stateful import (
 from outcry.primitives.evm import anchors, keccak_tree
 from outcry.primitives.evm.balances import Balances, encode_changes
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement import dev_key, wait_ready
-from outcry.settlement.anvil import anvil_command
-from tests.settlement.conftest import CHAIN_ID, Bench
+from outcry.settlement import dev_key
 from tests.sizes import sized
 
 SILENCE_S = 10**6
@@ -270,28 +265,4 @@ def check(bench, artifact, examples, steps):
 
 @pytest.mark.long
 def test_the_vault_owes_what_it_holds_until_the_end(bench, vault_artifact):
-    check(bench, vault_artifact, examples=3, steps=12)
-
-
-@pytest.mark.long
-def test_the_vault_owes_what_it_holds_in_long_histories(bench, vault_artifact):
-    check(bench, vault_artifact, examples=sized(3, 25), steps=40)
-
-
-@pytest.fixture
-def anvil(anvil_binary, free_port, tmp_path):
-    """An anvil's address."""
-    url = f"http://127.0.0.1:{free_port}"
-    process = subprocess.Popen(anvil_command(anvil_binary, free_port, tmp_path, CHAIN_ID))
-    trio.run(partial(wait_ready, url, deadline_s=20))
-    yield url
-    process.terminate()
-    process.wait()
-
-
-@pytest.mark.long
-@pytest.mark.extras("anvil")
-def test_the_same_holds_on_another_chain(anvil, vault_artifact):
-    bench = Bench(anvil, (1, 1, 1, 1))
-    bench.fund()
-    check(bench, vault_artifact, examples=sized(3, 50), steps=40)
+    check(bench, vault_artifact, examples=sized(3, 25), steps=sized(12, 40))

@@ -10,7 +10,7 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import artifacts
 from outcry.settlement.pool import open_call, register_call
 from tests.settlement.ending import Ending, somebody
-from tests.settlement.vault.test_vault_disputes import WINDOW_S, dispute
+from tests.settlement.vault.test_vault_disputes import WINDOW_S, dispute, only_second_vault
 
 LAST, SCALE = 255, 10
 
@@ -80,6 +80,7 @@ def test_only_what_the_last_rollup_block_names_is_registered_and_no_token_is_rep
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("is_stolen", [False, True])
 @pytest.mark.essential
+@only_second_vault
 def test_a_token_counts_only_when_the_rollup_block_that_named_it_is_final(make_bench, is_stolen):
     end = Ending(make_bench, [], window_s=WINDOW_S)
     bench, token = end.bench, LaterToken(3, b"\x77" * 20, SCALE)

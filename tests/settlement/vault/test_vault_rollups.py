@@ -13,6 +13,7 @@ from outcry.settlement import RollupStatement, artifacts
 from outcry.settlement.embedded import chain as _evm_chain
 from outcry.settlement.embedded.rpc import Rpc
 from outcry.settlement.embedded.server import EvmServer
+from tests.sizes import sized
 
 ACCOUNT = checksum_address(b"\x11" * 20)
 IDENTITY_KEY, IDENTITY_SIGNATURE = bytes(128), bytes(256)
@@ -25,7 +26,9 @@ def refused(bench, statement, *arguments, **changes):
 
 
 @settings(
-    max_examples=10, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture]
+    max_examples=sized(3, 50),
+    deadline=None,
+    suppress_health_check=[HealthCheck.function_scoped_fixture],
 )
 @given(st.integers(1, 2**50), words, words, st.lists(st.binary(max_size=100), min_size=1))
 @pytest.mark.long
@@ -45,6 +48,7 @@ def test_the_digest_on_chain_is_the_formula(shared, rise, state_root, withdrawal
     assert time == shared.web3.eth.get_block(receipt.block)["timestamp"]
 
 
+@pytest.mark.long
 def test_what_is_published_stands_in_the_logs(bench):
     parts = [b"first" * 4_800, b"", b"last"]
     statement = bench.statement(data_hash=anchors.data_hash(parts))
@@ -97,6 +101,7 @@ def continued(make_bench):
     return bench
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("changes", "reason"),
     [
@@ -114,6 +119,7 @@ def test_a_rollup_that_does_not_continue_the_last_is_refused(continued, changes,
     assert refused(continued, continued.statement(**changes)) == reason
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "changes",
     [
@@ -132,6 +138,7 @@ def test_a_signature_of_another_statement_does_not_count(shared, changes):
     assert refused(shared, statement, signature=signature) == "bad signature"
 
 
+@pytest.mark.long
 def test_a_part_that_was_not_published_is_refused(bench):
     parts = [b"never seen", b"last"]
     statement = bench.statement(data_hash=anchors.data_hash(parts))
@@ -144,7 +151,7 @@ def test_a_part_that_was_not_published_is_refused(bench):
 
 @pytest.mark.long
 def test_a_rollup_block_may_publish_any_number_of_parts(bench):
-    parts = [b"%d" % number for number in range(100)]
+    parts = [b"%d" % number for number in range(sized(20, 100))]
     bench.publish(parts[:-1])
     statement = bench.statement(data_hash=anchors.data_hash(parts))
     bench.send("commit", *bench.arguments(statement, parts))
@@ -222,6 +229,7 @@ def test_opposite_keys_sign_nothing_together(with_signers):
     assert refused(bench, bench.statement(), **given) == "bad signature"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("count", [1, 2])
 def test_a_key_that_is_no_point_signs_nothing(with_signers, count):
     table = (b"\x01" * 128 + anchors.word(5)) * count
@@ -229,6 +237,7 @@ def test_a_key_that_is_no_point_signs_nothing(with_signers, count):
     assert refused(bench, bench.statement(), signers=table) == ""
 
 
+@pytest.mark.long
 def test_nobody_signs_for_no_power(with_signers):
     for table in (b"", bytes(160)):
         bench = with_signers(table)

@@ -59,6 +59,7 @@ def test_a_token_that_returns_nothing_is_served(bench, odd):
     assert token.functions.balanceOf(OWNER).call() == 5
 
 
+@pytest.mark.long
 def test_a_crooked_deposit_is_refused(bench, crooked):
     for mode, reason in (REASONS | {FEE: "amount differs"}).items():
         bench.send("behave", mode, contract=crooked)
