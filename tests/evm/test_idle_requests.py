@@ -32,6 +32,7 @@ from tests.features.states.conftest import world, world_template  # noqa: F401
 from tests.features.states.operator.rig import TERMS
 from tests.features.states.world import USD, Party
 from tests.providers import provider
+from tests.sizes import sized
 from tests.waiting import until
 
 pytestmark = [pytest.mark.long, pytest.mark.endpoint(empty_block_s=None)]  # the simulation mines
@@ -49,7 +50,7 @@ def stopped(proven_template, tmp_path, is_proven):
         return first
 
 
-@pytest.mark.parametrize("is_proven", [False, True])
+@pytest.mark.parametrize("is_proven", sized([True], [False, True]))
 async def test_an_idle_validator_sends_few_requests(stopped, is_proven, clock, monkeypatch):
     layout = stopped.layout
     config = load_config(layout.node("v0") / "config.toml")

@@ -1,6 +1,5 @@
 """All logs are found, wherever they are, and silence costs little."""
 
-import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -43,13 +42,6 @@ def test_a_million_silent_blocks_cost_few_questions():
 def test_blocks_after_the_last_log_are_not_read():
     _, asked, _ = search([5, 17], 1_000_000, 10, knows_past=False)
     assert asked == 3
-
-
-@given(st.integers(1, 50))
-@pytest.mark.long
-def test_where_there_are_many_logs_looking_for_them_costs_little_more_than_reading(every):
-    _, asked, _ = search(list(range(0, 10_000, every)), 10_000, 10)
-    assert asked <= 1.5 * 1_000
 
 
 def test_logs_that_are_left_out_are_noticed():

@@ -149,6 +149,7 @@ def skip_time(client, seconds):
         one.head = one.head and replace(one.head, read_at=one.head.read_at - seconds)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "response",
     [

@@ -12,6 +12,7 @@ VERIFYING_MODULES = (
     "outcry.features.states.settlement.chain",
 )
 _VERIFIED = {}
+_TEMPLATES = []  # each module that imports the fixture has a copy of it, and would deploy again
 
 
 @pytest.fixture(scope="module")
@@ -31,7 +32,9 @@ def _verified_once():
 
 @pytest.fixture(scope="session")
 def proven_template(tmp_path_factory):
-    return deployed(tmp_path_factory.mktemp("proven-template"))
+    if not _TEMPLATES:
+        _TEMPLATES.append(deployed(tmp_path_factory.mktemp("proven-template")))
+    return _TEMPLATES[0]
 
 
 @pytest.fixture

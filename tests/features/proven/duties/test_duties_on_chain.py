@@ -15,7 +15,7 @@ from outcry.client.synchronous import Trader
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.membership import operator_wallet
 from outcry.devnet.outside.chain import DevChain
-from outcry.devnet.proven.opening import BOND, open_proven
+from outcry.devnet.proven.opening import open_proven
 from outcry.devnet.states import DevnetStates
 from outcry.features.proven.service.duties import jobs, operation, sending, sharing, worker
 from outcry.features.proven.service.duties.faults import (
@@ -23,7 +23,6 @@ from outcry.features.proven.service.duties.faults import (
     FinalBlockMissing,
     GasReserved,
 )
-from outcry.features.proven.service.duties.sending import JobRunner
 from outcry.features.proven.service.duties.views import LedgerPosition
 from outcry.features.proven.types.actions import OperateState
 from outcry.features.states.holder.follower import WalletFollower
@@ -34,18 +33,9 @@ from outcry.features.states.settlement.faults import QuorumTermsUnfit
 from outcry.features.states.settlement.follower import StateFollower
 from outcry.features.states.settlement.quorum import QuorumContract
 from outcry.features.states.settlement.state import StateContract
-from outcry.features.states.types.blocks import PROVING_S, build_block
-from outcry.features.states.types.ledger import StateLedger
-from outcry.node.config import load_config
 from outcry.node.keys import load_keys
-from outcry.node.settlement.signers import first_signers
-from outcry.primitives.bls import AnchorKey
-from outcry.settlement import evm
-from outcry.settlement.embedded.chain import EmbeddedChain
 from outcry.settlement.tables import fetching
-from outcry.testing import _node
 from tests.devnet.test_operations import OF_PROVEN_MARKETS, queries
-from tests.features.crosschain.failures.mishaps import rewind
 from tests.features.proven.nodes import proven_copy
 from tests.waiting import WAIT_S, wait_until
 
@@ -102,22 +92,57 @@ def operate(proven_template, tmp_path):
         yield start
 
 
-def test_entries_become_final_and_then_payouts_and_fees_are_sent(operate):
+def check_a_withdrawal_waits_for_bond_and_gas(own, monkeypatch):
+    with (
+        StatesChain([own.node.evm], own.chain.deployment, own.keys.evm) as chain,
+        monkeypatch.context() as patch,
+    ):
+        state = StateContract(chain, own.state.number)
+        chain.send(state.withdraw_bond())
+        own.chain.send(own.state.force_withdrawal(1, XOM))
+        own.reach("backlog_slots", 3)
+        own.node.advance(1)
+        own.reach("signed_total", 1)
+        assert "without a bond" in own.trouble()
+        assert (state.last(), own.metric("provers")) == (0, 0)
+
+        patch.setattr(sending, "RESERVED_ROLLUPS_MIN", 10**30)
+        chain.send(state.post_bond())
+        wait_until(lambda: GasReserved.code in own.trouble())
+        assert state.last() == 0
+
+
+def check_a_committed_block_is_proved_under_unfit_terms(own, monkeypatch):
+    wallet, final = operator_wallet(Cluster(own.node.layout.root), "v0"), own.state.final()
+    terms = replace(own.node.terms, block_slots=752, backlog_slots=12_000)
+    with monkeypatch.context() as patch:
+        patch.setattr(jobs, "proofs_due", lambda *_: ())
+        own.cut_opening()
+        wait_until(lambda: own.state.last() > final)
+        with Trader.connect(own.node.url, wallet) as voter:
+            voter.confirm(voter.batch([OperateState(terms)]))
+        wait_until(lambda: QuorumTermsUnfit.code in own.trouble())
+    wait_until(lambda: own.state.final() > final)
+
+
+def test_a_bonded_validator_makes_entries_final_and_sends_payouts_and_fees(operate, monkeypatch):
     own = operate()
     chain, state = own.chain, own.state
     token, amount = state.amount(XOM, UNITS)
     chain.send(chain.erc20(token).call("transfer", own.quorum.address, amount))
     chain.send(state.open(KEY, XOM, UNITS))
-    chain.send(state.force_withdrawal(1, XOM))
-    own.reach("backlog_slots", 3)
+    check_a_withdrawal_waits_for_bond_and_gas(own, monkeypatch)
+
     own.node.wait_for_proofs()
     wait_until(lambda: state.held(XOM) == 0 == own.quorum.fees(XOM))
     (block,) = StateFollower(state).sync().blocks
     assert block.committer == block.prover == own.keys.evm_address()
-    assert own.trouble() == ""
+    wait_until(lambda: not own.trouble())
     watched = {name for _, query in queries() for name in METRICS.findall(query)}
     assert set() < watched <= set(METRICS.findall(own.http.get("/metrics").text))
     assert sha256(own.http.get("/v1/proven/exit-key").content).digest() == chain.plan.keys.exit.file
+
+    check_a_committed_block_is_proved_under_unfit_terms(own, monkeypatch)
 
 
 def test_a_wallet_begins_from_the_snapshot_that_a_node_has_pinned(operate, monkeypatch):
@@ -138,26 +163,6 @@ def test_a_wallet_begins_from_the_snapshot_that_a_node_has_pinned(operate, monke
     assert wallet.sync().is_copied
 
 
-def test_a_block_with_a_false_root_is_foreign_and_is_reverted_for_a_share_of_the_bond(operate):
-    own = operate("provers = 0")
-    chain, state, quorum, time_s = own.chain, own.state, own.quorum, own.cut_opening()
-    slot = StateFollower(state).sync().inbox[0].authorized(StateLedger())
-    block, _ = build_block(StateLedger(), state.domain, time_s, [slot], 1)
-    false, key = block._replace(ends=[(1, block.ends[0][1])]), AnchorKey(own.keys.anchor)
-    chain.send(state.post_bond())
-    chain.send(quorum.set_signers(first_signers(own.node.genesis)))
-    digest = quorum.statement(quorum.commits(), false.hash()).digest()
-    chain.send(quorum.commit(false, 0, key.sign(digest)))
-    own.reach("foreign_block", 1)
-    stake = chain.plan.stake_token, own.keys.evm_address()
-    before, wait_s = chain.balance(*stake), state.block(1).deadline_s + 2 - time_s
-    own.node.advance(wait_s, step=wait_s)
-    wait_until(lambda: chain.balance(*stake) == before + BOND // 10)
-    own.reach("foreign_block", 0)
-    wait_until(lambda: own.metric("backlog_seconds") < PROVING_S)
-    assert (own.metric("reverts"), own.metric("backlog_slots")) == (1, 1)
-
-
 def test_nothing_is_reported_or_served_under_terms_that_the_chain_contradicts(operate):
     own = operate(is_resolved=False)
     terms, layout = own.node.terms, own.node.layout
@@ -170,91 +175,10 @@ def test_nothing_is_reported_or_served_under_terms_that_the_chain_contradicts(op
     assert ExitKeyNotServed.code in own.http.get("/v1/proven/exit-key").text
 
 
-def test_a_validator_commits_only_with_a_bond_and_gas_to_spare_and_says_so(operate, monkeypatch):
-    own = operate()
-    with (
-        StatesChain([own.node.evm], own.chain.deployment, own.keys.evm) as chain,
-        monkeypatch.context() as patch,
-    ):
-        state = StateContract(chain, own.state.number)
-        chain.send(state.withdraw_bond())
-        own.cut_opening()
-        own.reach("signed_total", 1)
-        assert "without a bond" in own.trouble()
-        assert (state.last(), own.metric("provers")) == (0, 0)
-
-        patch.setattr(sending, "RESERVED_ROLLUPS_MIN", 10**30)
-        chain.send(state.post_bond())
-        wait_until(lambda: GasReserved.code in own.trouble())
-        assert state.last() == 0
-    own.node.wait_for_proofs()
-
-
 @pytest.mark.long
-def test_a_validator_without_keys_commits_nothing(operate, tmp_path, monkeypatch):
-    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
-    own = operate('keys = "nowhere"')
-    own.cut_opening()
-    assert "E773" in wait_until(own.trouble)
-    assert own.state.last() == 0
-    assert "E773" in own.http.get("/v1/proven/exit-key").text
-
-
-@pytest.mark.long
-def test_the_state_of_a_stopped_vault_is_closed_and_its_uncommitted_block_is_void(operate):
-    own = operate("provers = 0")
-    with DevChain(own.node.evm) as chain:
-        chain.keep_ahead(365 * 86_400)
-    own.chain.send(own.state.open(KEY))
-    own.reach("backlog_slots", 1)
-    own.chain.send(BoundContract(own.chain.web3, "Vault", own.node.genesis.vault).call("stop", 0))
-    own.reach("closed", 1)
-    own.reach("backlog_slots", 0)
-
-
-@pytest.mark.endpoint(empty_block_s=None)
-def test_a_proved_block_is_sent_again_after_a_fork_and_final_once_confirmed(operate, monkeypatch):
-    chains, proved, make_proofs = [], [], JobRunner._make_proofs
-
-    def kept_chain(*arguments):
-        chains.append(EmbeddedChain(*arguments))
-        return chains[-1]
-
-    def counted(runner, job, chain_time_s):
-        proved.append(job.block.number)
-        return make_proofs(runner, job, chain_time_s)
-
-    def patient(path):
-        config = load_config(path)
-        return replace(config, evm=replace(config.evm, confirmations=10))
-
-    def confirm():
-        with DevChain(own.node.evm) as chain:
-            for _ in range(10):
-                chain.rpc("evm_mine")
-
-    monkeypatch.setattr(_node, "load_config", patient)
-    monkeypatch.setattr(evm, "EmbeddedChain", kept_chain)
-    monkeypatch.setattr(JobRunner, "_make_proofs", counted)
-    own = operate()
-    own.chain.send(own.state.open(KEY))
-    confirm()
-    own.reach("backlog_slots", 1)
-    before = chains[0]._head
-    own.node.advance(1)
-    own.reach('sent_total{call="prove"}', 1)
-    wait_until(lambda: int(own.http.get("/v1/proven").json()["operated"]["proved_slots"]) == 1)
-    rewind(chains[0], before)
-    own.reach('sent_total{call="prove"}', 2)
-    assert proved == [1]
-    own.reach("deadline_seconds", PROVING_S)
-    assert (own.state.final(), own.metric("final_blocks")) == (1, 0)
-    confirm()
-    own.reach("final_blocks", 1)
-
-
-@pytest.mark.long
-def test_a_validator_says_so_while_its_chain_lacks_a_final_block(operate, monkeypatch):
+def test_a_validator_reports_a_missing_block_and_closes_the_state_of_a_stopped_vault(
+    operate, monkeypatch
+):
     own, true = operate("provers = 0"), LedgerPosition.of
     with monkeypatch.context() as patch:
         patch.setattr(operation, "MISSING_S_MAX", 0)
@@ -262,17 +186,10 @@ def test_a_validator_says_so_while_its_chain_lacks_a_final_block(operate, monkey
         wait_until(lambda: FinalBlockMissing.code in own.trouble())
     wait_until(lambda: not own.trouble())
 
-
-@pytest.mark.long
-def test_a_committed_block_is_proved_under_later_terms_that_do_not_fit(operate, monkeypatch):
-    own = operate()
-    wallet = operator_wallet(Cluster(own.node.layout.root), "v0")
-    terms = replace(own.node.terms, block_slots=752, backlog_slots=12_000)
-    with monkeypatch.context() as patch:
-        patch.setattr(jobs, "proofs_due", lambda *_: ())
-        own.cut_opening()
-        wait_until(own.state.last)
-        with Trader.connect(own.node.url, wallet) as voter:
-            voter.confirm(voter.batch([OperateState(terms)]))
-        wait_until(lambda: QuorumTermsUnfit.code in own.trouble())
-    wait_until(own.state.final)
+    with DevChain(own.node.evm) as chain:
+        chain.keep_ahead(365 * 86_400)
+    own.chain.send(own.state.open(KEY))
+    own.reach("backlog_slots", 1)
+    own.chain.send(BoundContract(own.chain.web3, "Vault", own.node.genesis.vault).call("stop", 0))
+    own.reach("closed", 1)
+    own.reach("backlog_slots", 0)

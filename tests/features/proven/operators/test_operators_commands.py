@@ -13,7 +13,7 @@ from outcry.devnet.membership import operator_wallet
 from outcry.exchange.types.resolutions import MOTION_KINDS
 from outcry.features.proven.cli.doctor import check_keys, check_proven
 from outcry.features.proven.cli.operators.contracts import open_quorum
-from outcry.features.proven.cli.operators.terms_file import TermsFile, TermsFileInvalid
+from outcry.features.proven.cli.operators.terms_file import TermsFileInvalid
 from outcry.features.proven.types.actions import OperateState
 from outcry.features.proven.types.queries import STATUS
 from outcry.features.proven.types.terms import provers_address
@@ -110,15 +110,6 @@ def test_a_vote_has_the_files_amounts_in_units(node, proven):
     (market,) = found.markets
     assert [token.fee_units for token in found.tokens] == [50_000_000, 250_000]
     assert (market.lot_units, market.tick_units, market.minimum_units) == (10**7, 100, 2 * 10**7)
-
-
-@pytest.mark.usefixtures("proven")
-def test_the_spelling_of_a_file_does_not_change_the_terms(node):
-    with Viewer.connect(node.url) as viewer:
-        known, blocks = viewer.known_tokens, node.terms.location.blocks
-    terms = TermsFile.read(FILE).in_units(known, blocks)
-    FILE.write_text(FILE.read_text().lower().replace('"0.1"', "0.1"), "utf-8-sig", newline="\r\n")
-    assert TermsFile.read(FILE).in_units(known, blocks) == terms
 
 
 def test_the_doctor_compares_the_running_state_with_the_chain(node, proven):

@@ -1,11 +1,8 @@
-"""Ends a move at each point where it notes a step, once. As a program: `outcry`, by SIGKILL."""
+"""Ends a move at each point where it notes a step, once."""
 
-import os
-import signal
 from contextvars import ContextVar
 from pathlib import Path
 
-from outcry.cli.main import main
 from outcry.features.proven.client.steps import Steps
 from outcry.features.states.settlement.connection import EvmConnection
 from outcry.settlement.sender import Sender
@@ -56,8 +53,3 @@ def arm(replace, die):
     replace(Steps, "save", saving)
     replace(Sender, "_broadcast", sending)
     replace(Steps, "end", ending)
-
-
-if __name__ == "__main__":
-    arm(setattr, lambda: os.kill(os.getpid(), signal.SIGKILL))
-    main()

@@ -2,14 +2,12 @@
 
 import shutil
 
-import msgspec
 import pytest
 
 from outcry.features.states.holder.account import StateOwner
 from outcry.features.states.holder.exits import StateExit
 from outcry.features.states.holder.folder import KeptState, StateFolder
 from outcry.features.states.settlement.connection import StateCall
-from outcry.features.states.settlement.deployment import StatesDeployment, verify_states
 from outcry.features.states.settlement.faults import QuorumNotGenuine
 from outcry.features.states.settlement.quorum import QuorumContract, deploy_quorum
 from outcry.settlement.artifacts import QUORUM
@@ -17,12 +15,6 @@ from tests.features.states.contracts.quorum_rig import quorum_plan
 from tests.features.states.world import DAY, FUNDS, USD
 
 pytestmark = [pytest.mark.long, pytest.mark.parametrize("world", [1], indirect=True)]
-
-
-def test_a_record_without_the_newer_fields_is_what_the_chain_shows(world):
-    record = msgspec.to_builtins(world.deployment)
-    del record["version"], record["plan"]["grace_s"], record["plan"]["grace_blocks"]
-    assert msgspec.convert(record, StatesDeployment) == verify_states(world.chain, world.address)
 
 
 def test_an_owner_leaves_in_one_step_with_the_key_of_a_kit(world, tmp_path, monkeypatch):

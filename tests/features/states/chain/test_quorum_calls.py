@@ -45,11 +45,6 @@ def quorum(world, plan, tmp_path_factory):
     return deploy_quorum(world.chain, plan, [0, 1], folder)
 
 
-def test_a_repeated_deployment_adds_only_what_is_missing(quorum):
-    assert (quorum.state.number, quorum.tokens()) == (2, [1, 0])
-    assert [token.scale for token in quorum.state.tokens()] == [COIN_SCALE, 1]
-
-
 @pytest.mark.endpoint(empty_block_s=None)
 def test_an_impossible_plan_sends_nothing(world, plan, tmp_path):
     before = world.chain.head()

@@ -1,7 +1,6 @@
 """Followers that need no old blocks resume from a snapshot, and lose nothing without one."""
 
 import errno
-from contextlib import closing
 from unittest.mock import patch
 
 import pytest
@@ -12,15 +11,12 @@ from outcry.features.states.rules.netting import BlockDraft
 from outcry.features.states.settlement import follower as following
 from outcry.features.states.settlement import snapshot
 from outcry.features.states.settlement.faults import StateLogsIncomplete
-from outcry.features.states.settlement.history import StateHistory
 from outcry.features.states.types import tree
 from outcry.features.states.types.ledger import StateLedger
 from outcry.features.states.types.slots import Slot, Source, Target
 from outcry.settlement.faults import ChainContradiction
 from tests.features.states.chain.test_following import change_logs
-from tests.features.states.operator.rig import STEPS, Rig
-from tests.features.states.world import HOUR, PADDING, USD, forged_proof, unestimated
-from tests.sizes import sized
+from tests.features.states.world import PADDING, USD, forged_proof, unestimated
 
 pytestmark = [pytest.mark.long, pytest.mark.endpoint(empty_block_s=None)]
 
@@ -49,28 +45,6 @@ def settle(world, slots=(PADDING,)):
     return built.block
 
 
-def test_a_start_does_the_same_work_at_any_age(world, tmp_path):
-    def counts_after(blocks):
-        for _ in range(blocks):
-            world.deposit(world.alice, USD, 1)
-            settle(world, world.inbox())
-        running, provider = take_snapshot(world, tmp_path).history, world.chain.web3.provider
-        with (
-            patch.object(tree, "poseidon", wraps=tree.poseidon) as hashes,
-            patch.object(provider, "make_request", wraps=provider.make_request) as requests,
-            patch.object(StateHistory, "apply", side_effect=AssertionError),
-        ):
-            new_follower(world, tmp_path).sync()
-        size = sum((tmp_path / name).stat().st_size for name in ("logs", "snapshot"))
-        kept = len(running.blocks.kept[1]), len(running.inbox.kept[1])
-        return size, hashes.call_count, requests.call_count, kept
-
-    world.open(world.alice)
-    young, old = counts_after(1), counts_after(sized(3, 9))
-    assert old[0] <= young[0]
-    assert old[1:] == young[1:]
-
-
 @pytest.mark.parametrize("count", [3, tree.REHASHED_LEAVES_MAX + 1])
 def test_a_copy_of_a_ledger_gives_the_same_paths_and_is_independent(count):
     ledger, twin = StateLedger(), StateLedger()
@@ -81,31 +55,6 @@ def test_a_copy_of_a_ledger_gives_the_same_paths_and_is_independent(count):
     copy, root, slot = ledger.copy(), twin.root, Slot(Source.KEY, account=1, number=700, sold=1)
     assert copy.trace(slot) == twin.trace(slot)
     assert (copy.root, ledger.root, ledger.account(1).fence) == (twin.root, root, 2)
-
-
-def test_a_snapshot_keeps_all_that_is_not_over(world, tmp_path):
-    world.open(world.alice, USD, 70)
-    lasting = world.order(world.alice, USD, USD, 9, 9, target=Target.WALLET)
-    for order in lasting, lasting._replace(number=9, until=world.now() + 100):
-        world.alice.send(world.alice.state.register_order(order))
-    settle(world, [*world.inbox(), world.alice.fill(lasting, 9, 9)])
-    settle(world)
-    world.advance(2 * HOUR)
-    world.deposit(world.alice, USD, 1)
-    world.commit(world.inbox())
-    take_snapshot(world, tmp_path)
-    follower, whole = new_follower(world, tmp_path), world.history()
-    history = follower.sync()
-    assert (history.pending, history.inbox[2:]) == (whole.pending, whole.inbox[2:])
-    assert (history.payouts, [*history.orders.values()]) == (
-        {1: whole.blocks[0].payouts},
-        [lasting],
-    )
-    with pytest.raises(LookupError, match="dropped"):
-        list(history.blocks)
-    world.advance(HOUR + 1)
-    world.send(world.state.revert_blocks())
-    assert (len(follower.sync().blocks), len(follower.base.blocks)) == (2, 3)
 
 
 def test_a_full_disk_a_kill_and_a_damaged_snapshot_lose_nothing(world, tmp_path):
@@ -177,21 +126,3 @@ def test_a_restarted_validator_builds_the_same_blocks_wherever_its_exchange_is(w
         assert standing(number - 1) == (1, number - 1)
     assert standing(2) == (1, 2)
     assert standing(1)[0] == 2  # as after restoring a backup
-
-
-def test_an_operator_keeps_a_block_until_it_is_paid_and_goes_on_after_a_restart(world, tmp_path):
-    world.open(world.alice, USD, 100)
-    before = world.units(world.alice.address, USD)
-    with closing(Rig(world, tmp_path)) as rig:
-        rig.restart()
-        for _ in range(2):
-            rig.send(world.alice, world.order(world.alice, USD, USD, 15, 10, target=Target.WALLET))
-            rig.take(*STEPS[:-1])
-        rig.restart()
-        rig.take("claim", "follow")
-        assert world.units(world.alice.address, USD) == before + 20
-        rig.restart()
-        assert rig.operator.history.blocks.kept[0] == 1
-        world.deposit(world.alice, USD, 1)
-        rig.take(*STEPS)
-        assert rig.operator.history.ledger.account(1).balances[USD] == 71

@@ -17,6 +17,7 @@ from outcry.primitives.evm.gas import EXECUTION_GAS_MAX
 from outcry.primitives.secp256k1 import EvmKey
 from outcry.settlement import dev_key
 from outcry.settlement.embedded.chain import _fast_prague
+from outcry.settlement.embedded.native_paths import NativePathsComputation
 
 CHAIN_ID = 31_337
 SWITCHES_FROM = 10**9  # a block's gas limit, less this, is the number of the guard that is off
@@ -43,7 +44,7 @@ class MemoryEvm:
 
     def __init__(self):
         self.now, self.height, self.switch = 1_800_000_000, 1_000, 0
-        self._vm, self._db = _fast_prague(), AtomicDB()
+        self._vm, self._db = _fast_prague(NativePathsComputation), AtomicDB()
         self._open(BLANK_ROOT_HASH)
         for address in wallets():
             self.state.set_balance(address, 10**24)

@@ -7,6 +7,7 @@ from msgspec.structs import astuple, replace
 from outcry.features.states.settlement.connection import COIN, StateCall
 from outcry.features.states.settlement.quorum import QuorumPlan, credential
 from outcry.features.states.types.commits import CommitStatement
+from outcry.features.states.types.slots import Slot
 from outcry.primitives import bls
 from outcry.primitives.evm.anchors import data_hash, signers_hash, signers_table, word
 from outcry.primitives.evm.balances import balance_root
@@ -133,3 +134,20 @@ class QuorumRig:
     def stop(self):
         self.rig.wait(DAY + 1)
         self.vault.stop(0)
+
+
+def gas_of(rig, validators):
+    """The gas that a quorum adds to a commit, and that of storing signers and new powers."""
+    quorum, size = QuorumRig(rig, "Vault3", Validators([1] * validators)), rig.keys.small.size
+    plain = rig.register(tokens=())
+    for _ in range(2):  # the first pays for counters
+        listed = plain.made_up([Slot()] * size, size).commit().prove()
+        signed = quorum.commit(quorum.state.made_up([Slot()] * size, size)).prove()
+    successors = Validators([2] * validators)
+    quorum.post_rollup(successors)
+    return {
+        "deploy": quorum.creation_gas,
+        "commit": signed.commit_gas - listed.commit_gas,
+        "signers": quorum.signers_gas,
+        "powers": quorum.contract.set_signers(successors.table),
+    }

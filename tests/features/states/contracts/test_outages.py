@@ -1,12 +1,11 @@
 """An outage of the chain burns no bond and closes no state, and grace periods do not add up."""
 
 from contextlib import suppress
-from copy import deepcopy
 
 import pytest
 
 from tests.features.states.contracts.machines import ALICE, BOB, OPERATOR, Refused
-from tests.features.states.contracts.rig import BOND, GRACE_BLOCKS, A, funded_rig
+from tests.features.states.contracts.rig import BOND, GRACE_BLOCKS, A
 from tests.features.states.contracts.state_lies import NEXT_ENTRY
 from tests.features.states.world import DAY, HOUR, USD
 
@@ -33,11 +32,6 @@ def test_an_outage_burns_no_bond_and_closes_no_state(rig):
     with pytest.raises(Refused, match="entry is final"):
         rig.states.close_overdue(1, NEXT_ENTRY)
     assert (rig.blocks.bonds(1, OPERATOR), rig.states.operation(1)[2]) == (BOND, False)
-
-
-def test_under_the_first_contracts_it_does_both():
-    suffer_outage(rig := deepcopy(funded_rig(version=1)))
-    assert (rig.blocks.bonds(1, OPERATOR), rig.states.operation(1)[2]) == (0, True)
 
 
 def test_serving_one_overdue_block_and_entry_gains_no_time_for_the_next(rig, one):

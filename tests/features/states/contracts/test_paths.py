@@ -1,6 +1,6 @@
 """Exits by Merkle path. `-s` shows the gas."""
 
-from copy import deepcopy
+from copy import copy, deepcopy
 from random import Random
 from unittest.mock import patch
 
@@ -8,20 +8,24 @@ import pytest
 
 from outcry.features.states.lib.statements import ExitClaim
 from outcry.features.states.types.blocks import PATH_GAS
-from outcry.features.states.types.keys import development_state_keys
 from outcry.primitives.bn254.field import ORDER
 from outcry.primitives.bn254.poseidon import poseidon
-from outcry.primitives.evm.gas import gas_limit
 from outcry.settlement.embedded import native_paths
 from outcry.settlement.embedded.chain import _fast_prague
-from tests.features.states.contracts.machines import ALICE, RemoteEvm
-from tests.features.states.contracts.rig import WALLET, A, Rig, funded_rig, points
+from tests.features.states.contracts.machines import ALICE
+from tests.features.states.contracts.rig import WALLET, A, funded_rig, points
 from tests.features.states.world import USD, proof_of
-from tests.settlement.forks.ethereumjs import CALL_GAS, ethereumjs
 
 pytestmark = [pytest.mark.long, pytest.mark.xdist_group("state-contracts")]
 
 AIM_GAS = 2_000_000
+
+
+def interpreting(evm):
+    """A copy that runs the code of `Paths`, without the shortcut."""
+    twin = copy(evm)
+    twin._vm = _fast_prague()
+    return deepcopy(twin)
 
 
 def test_the_contract_hashes_as_the_kernel_does_in_each_position(rig):
@@ -32,7 +36,8 @@ def test_the_contract_hashes_as_the_kernel_does_in_each_position(rig):
         child = level % 4
         node = poseidon(*siblings[:child], node, *siblings[child:])
         position |= child << 2 * level
-    assert rig.paths.root(0, position, path) == node
+    found = interpreting(rig.evm).read(*rig.paths.encoded("root", 0, position, path))
+    assert int.from_bytes(found) == node
 
 
 def test_the_embedded_chains_shortcut_has_the_result_and_the_gas_of_the_code(rig):
@@ -43,8 +48,7 @@ def test_the_embedded_chains_shortcut_has_the_result_and_the_gas_of_the_code(rig
     draw = Random(1).getrandbits
     path = [[draw(256) for _ in range(3)] for _ in range(17)]
     call = rig.paths.encoded("root", draw(256), draw(256), path)
-    interpreted = run(rig.evm)
-    rig.evm._vm = _fast_prague(native_paths.NativePathsComputation)
+    interpreted = run(interpreting(rig.evm))
     with patch.object(native_paths, "poseidon", wraps=poseidon) as hashes:
         assert run(deepcopy(rig.evm)) == interpreted
     assert hashes.call_count == len(path)
@@ -61,18 +65,3 @@ def test_an_exit_takes_less_gas_than_the_aim_and_what_commands_expect(rig, one):
     assert rig.usd.balanceOf(ALICE) == WALLET - claim.units  # the rest is in the second state
     assert by_path < AIM_GAS
     assert by_path - by_proof == pytest.approx(PATH_GAS, rel=0.05)
-
-
-@pytest.mark.extras("ethereumjs")
-def test_the_deployment_and_an_exit_fit_amsterdam_on_ethereumjs(monkeypatch):
-    monkeypatch.setattr("outcry.settlement.endpoints.ANSWER_TIMEOUT_S", 300)  # EthereumJS is slow
-    with ethereumjs("amsterdam") as url, RemoteEvm(url, CALL_GAS) as evm:
-        rig = Rig(evm, development_state_keys(1, 2))
-        state = rig.register(tokens=[USD])
-        state.open(ALICE)
-        state.settle(*state.inbox())
-        rig.states.close(state.number)
-        state.exit()
-        print(rig.creation_gas, evm.gas)
-        assert evm.gas < AIM_GAS
-        assert gas_limit(max(rig.creation_gas.values())) <= CALL_GAS

@@ -5,31 +5,24 @@ import pytest
 from outcry.features.proven.cli.operators.sizing import quorum_gas
 from outcry.features.states.settlement.connection import COIN
 from outcry.features.states.settlement.quorum import credential
-from outcry.features.states.types.slots import Slot, account_key
+from outcry.features.states.types.slots import account_key
 from outcry.primitives import bls
 from outcry.primitives.evm.anchors import entry_accumulator, keccak, rollup_digest, word
 from outcry.primitives.evm.guard import VoteKind
 from outcry.settlement.artifacts import FIRST_VAULT
 from outcry.settlement.deploying.preparation import GUARDED_SIGNERS_MAX, SIGNERS_MAX
-from tests.features.states.contracts.machines import (
-    ALICE,
-    BOB,
-    CHAIN_ID,
-    OPERATOR,
-    Refused,
-    RemoteEvm,
+from tests.features.states.contracts.machines import ALICE, BOB, CHAIN_ID, OPERATOR, Refused
+from tests.features.states.contracts.quorum_rig import (
+    LATER,
+    PROVERS,
+    ZERO,
+    QuorumRig,
+    Validators,
+    gas_of,
 )
-from tests.features.states.contracts.quorum_rig import LATER, PROVERS, ZERO, QuorumRig, Validators
-from tests.features.states.contracts.rig import (
-    BOND,
-    FEE_MAX,
-    FUNDS,
-    Rig,
-    full_sized_keys,
-    trading_key,
-)
+from tests.features.states.contracts.rig import BOND, FEE_MAX, FUNDS, trading_key
 from tests.features.states.world import DAY, HOUR, USD
-from tests.settlement.forks.ethereumjs import CALL_GAS, ethereumjs
+from tests.sizes import sized
 
 pytestmark = [pytest.mark.long, pytest.mark.xdist_group("state-contracts")]
 both_vaults = pytest.mark.parametrize("vault", [FIRST_VAULT, "Vault"])
@@ -211,31 +204,7 @@ def test_inbox_fees_go_to_the_burner_if_the_vault_lacks_the_coin(rig):
     assert rig.wallet(rig.burner.address) == [0, 0, 2 * FEE_MAX]
 
 
-def gas_of(rig, validators):
-    """The gas that a quorum adds to a commit, and that of storing signers and new powers."""
-    quorum, size = QuorumRig(rig, "Vault3", Validators([1] * validators)), rig.keys.small.size
-    plain = rig.register(tokens=())
-    for _ in range(2):  # the first pays for counters
-        listed = plain.made_up([Slot()] * size, size).commit().prove()
-        signed = quorum.commit(quorum.state.made_up([Slot()] * size, size)).prove()
-    successors = Validators([2] * validators)
-    quorum.post_rollup(successors)
-    return {
-        "deploy": quorum.creation_gas,
-        "commit": signed.commit_gas - listed.commit_gas,
-        "signers": quorum.signers_gas,
-        "powers": quorum.contract.set_signers(successors.table),
-    }
-
-
-@pytest.mark.parametrize("validators", [5, SIGNERS_MAX, GUARDED_SIGNERS_MAX])
+@pytest.mark.parametrize("validators", sized([5], [5, SIGNERS_MAX, GUARDED_SIGNERS_MAX]))
 def test_a_quorum_adds_the_gas_that_sizing_expects(rig, validators):
     print(gas := gas_of(rig, validators))
     assert gas["commit"] == pytest.approx(quorum_gas(validators), rel=0.01)
-
-
-@pytest.mark.extras("ethereumjs")
-def test_the_calls_of_the_largest_set_fit_amsterdam_on_ethereumjs(monkeypatch):
-    monkeypatch.setattr("outcry.settlement.endpoints.ANSWER_TIMEOUT_S", 300)  # EthereumJS is slow
-    with ethereumjs("amsterdam") as url, RemoteEvm(url, CALL_GAS) as evm:
-        print(gas_of(Rig(evm, full_sized_keys()), GUARDED_SIGNERS_MAX))

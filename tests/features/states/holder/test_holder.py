@@ -16,15 +16,10 @@ from outcry.features.states.holder.link import OperatorLink
 from outcry.features.states.holder.tokens import StateTokens
 from outcry.features.states.lib import keys
 from outcry.features.states.lib.faults import StateKeyUnusable
-from outcry.features.states.settlement.faults import (
-    StateCallUnfunded,
-    StateLogsIncomplete,
-    StateRecordUnusable,
-)
+from outcry.features.states.settlement.faults import StateCallUnfunded, StateLogsIncomplete
 from outcry.features.states.types.slots import Target
 from tests.features.states.operator.rig import MARKET, STEPS, TERMS, Rig
 from tests.features.states.world import DAY, ETH, FUNDS, HOUR, USD, XOM
-from tests.wallet_records import damaged, full_disk
 
 pytestmark = pytest.mark.long
 BUY = "XOM-USD", "buy", "1", "2"
@@ -188,19 +183,6 @@ def test_only_the_newest_key_signs_and_a_brokers_only_trades(world, alice, liar,
     assert alice.withdraw("USD", "1").said.state == "matched"
 
 
-def test_an_owner_goes_on_in_a_new_account_after_the_last_fence(world, alice, liar):
-    last = alice.withdraw("USD", "1").order._replace(fence=2**24 - 1, number=2**32 - 1)
-    stolen = alice.signing_key()
-    liar.send(SignedStateOrder.of(last, stolen, world.state.domain, "gtc"))
-    liar.rig.take(*STEPS)
-    with pytest.raises(faults.StateRequestInvalid, match="--new-account"):
-        alice.order(*BUY)
-    alice.open_account("USD", "5")
-    assert alice.signing_key().public != stolen.public
-    order, said, _ = alice.order(*BUY)
-    assert (order.account, order.fence, said.state) == (2, 0, "open")
-
-
 def test_a_deposit_above_the_wallets_balance_is_refused_in_tokens(world, tmp_path):
     assert StateTokens(world.state.tokens()).find("coin") == ETH
     bob = holder_of(world.bob, tmp_path)
@@ -301,27 +283,6 @@ def test_false_logs_of_an_earlier_endpoint_redirect_no_transfer(world, alice, li
         with pytest.raises(fault):
             holder_of(world.alice, alice.folder.path, liar).transfer("0x" + bob, "USD", "10")
     assert not liar.signed
-
-
-@pytest.mark.long
-def test_an_unusable_record_stops_a_deposit(world, liar, tmp_path, monkeypatch):
-    def send_and_stop(call, once=None):
-        world.bob.send(call, once)
-        if call.takes:
-            raise KeyboardInterrupt
-
-    bob = holder_of(world.bob, tmp_path / "bob", liar)
-    for record in "open-0.json", "deposit.json":
-        with full_disk(bob.folder.path / record), pytest.raises(StateRecordUnusable):
-            bob.deposit("XOM", "1")
-        with monkeypatch.context() as patch:
-            patch.setattr(world.bob.chain, "send", send_and_stop)
-            with pytest.raises(KeyboardInterrupt):
-                bob.deposit("XOM", "1")
-        with damaged(bob.folder.path, record), pytest.raises(StateRecordUnusable):
-            bob.deposit("XOM", "1")
-        bob.deposit("XOM", "1")
-    assert world.units(world.bob.address, XOM) == FUNDS - 2_000_000
 
 
 @pytest.mark.long

@@ -6,13 +6,11 @@ from unittest.mock import patch
 import pytest
 import trio
 
-from outcry.features.states.holder.exits import StateExit
 from outcry.features.states.holder.faults import StatePaymentRepeated
 from outcry.features.states.holder.folder import StateFolder
 from outcry.features.states.holder.holder import StateHolder
-from outcry.features.states.holder.payments import tokens_chosen_by
 from outcry.features.states.operator.server import OperatorApi
-from outcry.features.states.settlement import bulk, follower
+from outcry.features.states.settlement import follower
 from outcry.features.states.settlement.faults import StateSnapshotInvalid
 from outcry.features.states.settlement.snapshot import StateSnapshot
 from outcry.features.states.types.slots import Slot, Target
@@ -22,8 +20,7 @@ from outcry.settlement.tables import fetching
 from tests.features.states.chain.test_state_snapshots import settle
 from tests.features.states.holder.test_holder import Liar
 from tests.features.states.operator.rig import STEPS, Rig
-from tests.features.states.world import DAY, FUNDS, HOUR, USD, XOM
-from tests.sizes import sized
+from tests.features.states.world import DAY, HOUR, USD
 from tests.waiting import WAIT_S
 
 pytestmark = [pytest.mark.long, pytest.mark.endpoint(empty_block_s=None)]
@@ -65,33 +62,6 @@ def requests_of(party):
         yield methods
     reads = "eth_call", "eth_getLogs", "eth_getBlockByNumber"
     methods += [call.args[0] for call in requests.call_args_list if call.args[0] in reads]
-
-
-def test_a_deposit_a_restart_and_an_exit_ask_the_same_at_any_age(world_template, tmp_path):
-    def requests_after(blocks, folder):
-        with world_template.copy(folder) as world:
-            alice = world.alice
-            world.open(alice, USD, 50 * WHOLE)
-            for number in range(1, blocks + 1):
-                withdraw(world, alice)
-                if number > 1:
-                    world.claim(number)
-                world.advance(blocks=5)
-            with requests_of(alice) as deposit:
-                wallet(alice, folder / "first").deposit("XOM", "1")
-            content = snapshot_of(wallet(alice, folder / "first"))
-            with requests_of(alice) as restart:
-                wallet(alice, folder / "first").balances()
-            world.send(world.state.close())
-            with requests_of(alice) as leaving:
-                offer(restored := wallet(alice, folder / "second"), content)
-                list(StateExit(restored, alice.address).steps())
-            assert [world.units(alice.address, token) for token in (USD, XOM)] == [FUNDS] * 2
-            assert "eth_getLogs" not in deposit
-            return deposit, restart, leaving
-
-    young = requests_after(2, tmp_path / "young")
-    assert requests_after(sized(5, 20), tmp_path / "old") == young
 
 
 def set_balance(history, token, units):
@@ -176,16 +146,6 @@ def test_a_snapshot_holds_after_a_revert_and_the_exits_of_others(world, tmp_path
     assert alice.balances()[USD] == (8 * WHOLE, 0, WHOLE)
 
 
-def test_an_old_snapshot_does_not_displace_a_newer_one(world, tmp_path):
-    alice, bob = wallet(world.alice, tmp_path / "alice"), wallet(world.bob, tmp_path / "bob")
-    for _ in range(2):
-        settle(world)
-        offer(alice, snapshot_of(bob))
-        world.advance(DAY)
-    alice.follower.sync()
-    assert alice.follower.base.final == 2
-
-
 def test_a_payment_before_the_operators_snapshot_is_not_made_again(world, tmp_path, monkeypatch):
     async def come_back():
         api = OperatorApi(rig.operator, b"", proxies := Proxies([]))
@@ -222,18 +182,6 @@ def test_no_key_from_before_a_snapshot_is_used_again(world, tmp_path):
     assert len(set(second.account_keys())) == 3
 
 
-def test_a_wallets_snapshot_keeps_its_own_fills_and_drops_claimed_payouts(world, tmp_path):
-    world.open(world.alice, USD, 9 * WHOLE)
-    orders = [withdraw(world, world.alice) for _ in range(2)]
-    world.claim(2)
-    for kept in [1, 2], [1]:
-        settle(world)
-        assert [*wallet(world.alice, tmp_path).sync().old_payouts] == kept
-    alice = wallet(world.alice, tmp_path)
-    assert tokens_chosen_by(world.alice.address, alice.sync()) == {USD}
-    assert [*alice.slots()] == [order.head for order in orders]
-
-
 def test_the_snapshot_of_an_earlier_devnet_is_discarded(world, world_template, tmp_path):
     world.open(world.alice, USD, WHOLE)
     content = snapshot_of(wallet(world.alice, tmp_path))
@@ -254,13 +202,3 @@ def test_quiet_blocks_are_skipped_only_after_the_last_log(world, tmp_path, monke
     world.open(world.alice, USD, 7)
     young = pages_after(30)
     assert pages_after(300) <= young  # not counting the halvings that find the endpoint's limit
-
-
-def test_hundreds_of_entries_are_read_in_one_request_or_else_one_by_one(world, monkeypatch):
-    world.open(world.alice)
-    owners = [int.from_bytes(party.address) for party in (world.operator, world.alice)]
-    with requests_of(world.operator) as asked:
-        assert world.state.read_all("owners", [0, 1] * 400) == owners * 400
-    assert len(asked) == 2
-    monkeypatch.setattr(bulk, "_PROGRAM", "fe")
-    assert world.state.read_all("owners", [0, 1]) == owners

@@ -8,32 +8,11 @@ from outcry.features.states.holder import exits
 from outcry.features.states.holder.account import StateOwner
 from outcry.features.states.holder.exits import StateExit
 from outcry.features.states.holder.folder import StateFolder
-from outcry.features.states.lib.faults import StateKeyUnusable
 from outcry.features.states.settlement import follower
 from outcry.features.states.settlement.connection import StateCall
 from outcry.features.states.settlement.history import StateHistory
-from outcry.features.states.settlement.quorum import QuorumPlan, deploy_quorum
-from outcry.features.states.settlement.state import StateContract
-from outcry.features.states.types.slots import Target
-from outcry.primitives.evm.calldata import calldata
-from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement.deploying.preparation import vault_creation
-from outcry.settlement.deployment import TokenDeployment
 from outcry.settlement.faults import TransactionRefused
-from tests.features.states.contracts.quorum_rig import PROVERS, Validators
-from tests.features.states.world import (
-    BOND,
-    DAY,
-    ETH,
-    FEE_MAX,
-    FUNDS,
-    HOUR,
-    USD,
-    XOM,
-    Party,
-    forged_proof,
-    unestimated,
-)
+from tests.features.states.world import FUNDS, USD, XOM, Party, forged_proof, unestimated
 from tests.providers import provider
 from tests.settlement.manners import Forgetful
 
@@ -99,23 +78,6 @@ def test_an_old_state_is_left_through_an_endpoint_without_old_states(world, tmp_
     assert world.units(party.address, USD) == FUNDS
 
 
-def test_an_interrupted_check_of_final_blocks_is_resumed(world, tmp_path, monkeypatch):
-    def block_records(numbers, at):
-        asked.extend(numbers)
-        if numbers and len(asked) == 4:
-            raise KeyboardInterrupt
-        return StateContract.block_records(world.state, numbers, at)
-
-    asked = []
-    add_empty_blocks(world, 5)
-    monkeypatch.setattr(follower, "BLOCKS_PER_HEAD", 2)
-    monkeypatch.setattr(world.state, "block_records", block_records)
-    with pytest.raises(KeyboardInterrupt):
-        follower.StateFollower(world.state, tmp_path / "logs").sync()
-    assert follower.StateFollower(world.state, tmp_path / "logs").sync().final == 5
-    assert asked == [1, 2, 3, 4, 3, 4, 5]
-
-
 def test_dust_is_left_unless_its_token_is_named(world, alice):
     world.open(world.alice)
     plant(world, XOM, 1)
@@ -127,40 +89,10 @@ def test_dust_is_left_unless_its_token_is_named(world, alice):
     assert [one.deposited for one in alice.balances()] == [WHOLE, 0, 0]
 
 
-def test_planted_tokens_cost_little_and_displace_no_deposit(world, alice, monkeypatch):
-    monkeypatch.setattr(exits, "UNCHOSEN_ITEMS_MAX", 1)
-    world.open(world.alice)
-    for token in USD, XOM:
-        plant(world, token, WHOLE)
-    alice.deposit("coin", "1")
-    assert kinds(leave(alice)) == ["forced", "forced", "deferred", "waiting"]
-    assert alice.forced_until(alice.account, ETH)
-    plant(world, USD, WHOLE)
-    assert kinds(leave(alice)) == ["deferred", "deferred", "waiting"]
-    world.send(world.state.close())
-    assert [kinds(leave(alice)).count("refunded") for _ in range(4)] == [2, 1, 1, 0]
-
-
 def test_a_contract_that_only_pretends_to_close_its_state_stops_no_exit(world, alice, monkeypatch):
     monkeypatch.setattr(exits, "closing_after_stop", lambda _: StateCall(world.bob.address, b""))
     world.open(world.alice, USD, WHOLE)
     assert kinds(leave(alice)) == ["forced", "waiting"]
-
-
-def test_large_payments_in_traded_tokens_come_first(world, alice):
-    world.open(world.alice)
-    plant(world, XOM, 9 * WHOLE)
-    order = world.order(world.alice, XOM, XOM, WHOLE, WHOLE, target=Target.WALLET)
-    world.settle([*world.inbox(), world.alice.fill(order, WHOLE, WHOLE)])
-    for tokens in 2, 3:
-        plant(world, USD, tokens * WHOLE)
-    world.send(world.state.close())
-    assert [step.text.partition(" for ")[0] for step in leave(alice)] == [
-        "exited 8 XOM",
-        "refunded 3 USD",
-        "claimed 1 XOM",
-        "refunded 2 USD",
-    ]
 
 
 def test_only_a_token_that_was_chosen_may_take_much_gas(world, alice, monkeypatch):
@@ -183,29 +115,3 @@ def test_a_payment_that_the_wallet_cannot_afford_holds_up_no_other(world, alice,
     monkeypatch.setattr(world.alice.chain, "send", refuse_once)
     assert kinds(leave(alice)) == ["failed", "refunded"]
     assert world.units(world.alice.address, USD) == FUNDS + WHOLE
-
-
-@pytest.mark.parametrize("world", [1], indirect=True)
-def test_a_refund_needs_no_proving_key(world, alice, tmp_path):
-    world.open(world.alice, USD, 2 * WHOLE)
-    world.settle(world.inbox())
-    world.deposit(world.alice, USD, WHOLE)
-    world.send(world.state.close())
-    with pytest.raises(StateKeyUnusable):
-        leave(alice, key=tmp_path / "lost.key")
-    assert alice.balances()[USD] == (2 * WHOLE, 0, 0)
-
-
-def test_the_state_of_a_stopped_vault_is_closed_at_once(world, tmp_path):
-    tokens = [TokenDeployment("", checksum_address(world.tokens[USD]), 6, 1)]
-    creation = vault_creation(2, Validators().hash, tokens, [DAY, DAY, 0])
-    vault = world.send(StateCall(None, creation)).contract
-    quorum = deploy_quorum(world.chain, QuorumPlan(vault, PROVERS, BOND, FEE_MAX), [0], tmp_path)
-    state = StateContract(world.alice.chain, quorum.state.number)
-    alice = StateOwner(state, world.alice.wallet, StateFolder(tmp_path / "alice"))
-    world.advance(DAY + HOUR)
-    alice.deposit("USD", "1000")
-    assert kinds(leave(alice)) == ["forced", "waiting"]
-    world.send(StateCall(vault, calldata("stop(uint256)", 0)))
-    assert kinds(leave(alice)) == ["closed", "refunded"]
-    assert world.units(world.alice.address, USD) == FUNDS

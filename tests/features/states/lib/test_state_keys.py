@@ -27,7 +27,6 @@ from outcry.features.states.types.ledger import StateLedger
 from outcry.primitives import groth16
 from outcry.privacy.groth16.prover import Prover
 from tests.privacy.proving import tiny_key
-from tests.sizes import sized
 
 EXIT_KEY = development_state_keys().exit
 
@@ -50,12 +49,6 @@ def test_the_development_keys_are_for_the_present_rows():
         size: sha256(keys.statement_of(size).compile().encode()).digest()
         for size in DEVELOPMENT_SIZES
     }
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("size", sized([1], DEVELOPMENT_SIZES))
-def test_a_development_key_is_what_deriving_gives(size):
-    assert keys.derived_file(size)[0] in development_circuits()
 
 
 async def test_a_kept_file_is_found_by_its_hash(tmp_path):

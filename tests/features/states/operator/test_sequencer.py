@@ -62,7 +62,7 @@ def random_step(traffic: Traffic, random: Random) -> None:
         traffic.send(random_order(traffic, random, account), lifetime)
 
 
-@pytest.mark.parametrize("seed", range(sized(2, 40)))
+@pytest.mark.parametrize("seed", sized([1], range(40)))
 def test_every_block_of_random_traffic_satisfies_circuit_and_sums(seed: int) -> None:
     traffic, random = Traffic((40, 6)[seed % 2], units=1_500), Random(seed)
     while traffic.sequencer.engine.books[0].trades < 20:

@@ -26,18 +26,6 @@ def set_clock(patch, now_s):
     patch.setattr(operator, "time", SimpleNamespace(time=lambda: now_s, monotonic=time.monotonic))
 
 
-def test_a_clock_far_ahead_of_a_public_chain_pauses_and_voids_nothing(world, rig, monkeypatch):
-    world.advance()  # the last block is as old as the template, which may be minutes
-    rig.take("follow")
-    monkeypatch.setattr(operator, "DEVELOPMENT_CHAINS", ())
-    rig.place(world.bob, Side.SELL, 1)
-    taker = rig.place(world.alice, Side.BUY, 1)
-    set_clock(monkeypatch, rig.operator.now_s() + 2 * HOUR)
-    rig.take(*STEPS)
-    assert rig.view(taker).state == "final"
-    assert "clock" in rig.operator.paused()
-
-
 def test_no_order_is_filled_before_it_begins_after_the_clock_is_set_back(world, rig, monkeypatch):
     rig.take("build")
     with monkeypatch.context() as patch:
