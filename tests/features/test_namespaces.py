@@ -21,6 +21,7 @@ async def read(kind, url, wallet):
         return [one.symbol for one in markets], trader.perpetuals.symbols(), margin.equity
 
 
+@pytest.mark.long
 def test_a_namespace_is_callable_and_has_methods_in_all_styles(outcry_node):
     given = outcry_node.url, outcry_node.wallet(USD=100)
     with synchronous.Trader.connect(*given) as trader:
@@ -40,6 +41,7 @@ def test_a_namespace_is_callable_and_has_methods_in_all_styles(outcry_node):
     assert asyncio.run(read(aio.Trader, *given)) == expected
 
 
+@pytest.mark.long
 def test_an_event_of_type_other_can_be_read_with_its_class(outcry_node):
     wallet = outcry_node.wallet(XOM=100_000)
     with synchronous.Trader.connect(outcry_node.url, wallet) as trader:
@@ -60,6 +62,7 @@ def test_the_sdk_knows_what_the_error_of_a_feature_means():
     assert meaning(NoPosition.code)[1] == NoPosition.advice
 
 
+@pytest.mark.long
 def test_each_feature_says_what_its_action_lacks(outcry_node):
     with synchronous.Trader.connect(outcry_node.url, outcry_node.wallet(USD=100)) as trader:
         trader.confirm(trader.authorize())

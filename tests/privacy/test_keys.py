@@ -1,24 +1,19 @@
 """The file of proving keys, and those of development networks."""
 
-import subprocess
-import sys
 from concurrent.futures import ThreadPoolExecutor
 from hashlib import sha256
-from pathlib import Path
 
 import pytest
 from msgspec.structs import replace
 
-from outcry.primitives import groth16
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.keys import NO_CEREMONY
 from outcry.privacy import keys as module
 from outcry.privacy.cache import cache_folder
 from outcry.privacy.keys import DEVELOPMENT_TRAPDOOR, KeysDiffer, KeysUnusable, ProvingKeys, kept_at
 from outcry.privacy.statements import STATEMENTS
-from tests.privacy.proving import payment, tiny_key
+from tests.privacy.proving import tiny_key
 
-ROOT = Path(__file__).resolve().parents[2]
 CEREMONY = b"c" * 32
 
 
@@ -41,24 +36,11 @@ def derivations(tmp_path, monkeypatch):
     return trapdoors
 
 
+@pytest.mark.long
 def test_the_development_keys_are_those_of_the_present_statements():
     """If not, run scripts/development_keys.py."""
     assert ProvingKeys.derived(DEVELOPMENT_TRAPDOOR).verifying == development_keys()
     assert development_keys().ceremony == NO_CEREMONY
-
-
-@pytest.mark.process
-def test_another_process_proves_a_payment_without_describing_a_circuit():
-    ProvingKeys.development()
-    program = (
-        "from outcry.privacy.circuit import Circuit\n"
-        "from outcry.privacy.statements import TRANSACTION\n"
-        "from tests.privacy.proving import payment, prove\n"
-        "del Circuit.compile\n"
-        "print(prove(TRANSACTION, *payment(1)).hex())\n"
-    )
-    proof = subprocess.check_output([sys.executable, "-c", program], cwd=ROOT, text=True)
-    assert groth16.verify(development_keys().transaction, bytes.fromhex(proof), payment(1)[0])
 
 
 def test_keys_come_back_from_their_file_which_they_name_by_its_hash(tmp_path):

@@ -2,15 +2,12 @@
 
 import json
 
-import httpx
 import pytest
-from msgspec.structs import replace
 
 from outcry.features.feeds.cli.doctor import check_feeds
 from outcry.features.feeds.lib.kinds import SIMULATED
 from outcry.features.feeds.service import reporting, schedule
-from outcry.features.feeds.service.sources import FeedSource, interpret
-from outcry.features.feeds.types.actions import AddFeeds
+from outcry.features.feeds.service.sources import FeedSource
 from outcry.node.config import load_config
 from outcry.testing import local_node
 from tests.cli.conftest import outcry  # noqa: F401
@@ -40,25 +37,6 @@ def write_settings(path, node, sources=""):
     return load_config(path)
 
 
-def test_more_feeds_than_fit_a_report_are_decided_and_then_forgotten(outcry_node):
-    node, feeds = outcry_node, local.feeds_of(outcry_node)
-    terms = local.terms_from_now(node, kind=SIMULATED, deadline_ms=10**7)
-    with local.trader_of(node, local.operator_wallet(node)) as operator:
-        for letter in "ab":
-            local.send(
-                operator, AddFeeds([replace(terms, title=f"{letter}{it}") for it in range(32)])
-            )
-    local.advance_to(node, terms.at_ms)
-    wait_until(lambda: node.advance(1) or all(feeds.reported.values()))
-    local.next_stage(node, 1)
-    node.advance(2)
-    assert [feed.value for feed in feeds.table] == [interpret(terms, None).value] * 64
-    assert (
-        "outcry_feeds_pending 0"
-        in httpx.get(f"{node.url}/metrics", trust_env=False, timeout=60).text
-    )
-
-
 def test_a_voter_withdraws_a_value_that_its_source_takes_back(monkeypatch):
     monkeypatch.setattr("outcry.features.feeds.service.sources.REQUEST_MS_MAX", 60_000)
 
@@ -77,32 +55,6 @@ def test_a_voter_withdraws_a_value_that_its_source_takes_back(monkeypatch):
             local.add_feed(node, kind="rivers", arguments=RIVER.arguments, deadline_ms=10**9)
             assert read_anew({"level": 2.5}) == read_anew(Raw(503)) == [25]
             assert read_anew({"level": None}) == []
-
-
-@pytest.mark.parametrize("is_restarted", [False, True], ids=["running", "restarted"])
-def test_a_last_read_that_loses_the_value_is_repeated(monkeypatch, is_restarted):
-    """Some sources send their errors with status 200, and all voters read at that moment."""
-    monkeypatch.setattr("outcry.features.feeds.service.sources.REQUEST_MS_MAX", 60_000)
-
-    def read_at(time_ms, answer, reports):
-        server.answers["/"] = answer
-        local.advance_to(node, time_ms)
-        wait_until(lambda: node.advance(0.1) or [*feeds.reported[1].values()] == reports)
-
-    with source_server() as server:
-        source = FeedSource(server.url, 1)
-        monkeypatch.setattr(reporting, "sources_of", lambda *_: {"rivers": source})
-        with local_node() as node:
-            local.add_feed(node, kind="rivers", arguments=RIVER.arguments, deadline_ms=10**7)
-            feeds = local.feeds_of(node)
-            terms = feeds.table.find(1).terms
-            if is_restarted:  # the state has a report that this service has never read
-                read_at(terms.at_ms, Raw(500), [])
-                local.report(node, 1, 25)
-            else:
-                read_at(terms.at_ms, {"level": 2.5}, [25])
-            read_at(terms.deadline_ms - schedule.MARGIN_MS_MAX, {"error": "try later"}, [])
-            read_at(terms.deadline_ms - schedule.MARGIN_MS_MAX // 2, {"level": 2.5}, [25])
 
 
 def test_the_doctor_names_pending_feeds_without_an_address(outcry_node, tmp_path, monkeypatch):

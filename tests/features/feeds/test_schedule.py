@@ -6,6 +6,7 @@ from msgspec.structs import replace
 from outcry.features.feeds.service.schedule import MARGIN_MS_MAX, ReadSchedule
 from outcry.features.feeds.types.records import Feed
 from tests.features.feeds.source_server import AT, HOUR, RIVER
+from tests.sizes import sized
 
 DEADLINE = RIVER.deadline_ms
 LAST = DEADLINE - MARGIN_MS_MAX
@@ -89,7 +90,7 @@ def test_a_later_feed_of_the_same_request_is_read_at_its_time():
 
 
 @pytest.mark.parametrize(
-    ("requests", "interval_ms"), [(114, 30_000), pytest.param(1_024, 1_000, marks=pytest.mark.long)]
+    ("requests", "interval_ms"), sized([(114, 30_000)], [(114, 30_000), (1_024, 1_000)])
 )
 def test_the_most_feeds_all_get_their_last_read_within_the_limit(requests, interval_ms):
     """1,024 matches are 114 matchdays. Each answer takes 0.9 s."""

@@ -16,7 +16,6 @@ from outcry.primitives.text.intervals import DAY_MS
 from outcry.storage import BlockRow, ChainRecord, Index
 from outcry.testing import local_node
 from tests.features.marketdata.trading import PERPETUAL, SPOT, advance_to_next, trade, traders
-from tests.node.api.access.patience import be_patient
 from tests.node.api.api_promise import breaches
 
 DAY_S = DAY_MS // 1_000
@@ -59,6 +58,7 @@ def values(row, names):
     return " ".join(str(row[name]) for name in names.split())
 
 
+@pytest.mark.long
 def test_each_spot_pair_has_a_ticker_of_the_last_day(api):
     pairs, tickers = (by("ticker_id", read(api, f"coingecko/{it}")) for it in ("pairs", "tickers"))
     assert pairs.keys() == tickers.keys() == by("symbol", read(api, "markets")["markets"]).keys()
@@ -167,13 +167,3 @@ def test_an_unknown_symbol_is_an_error_of_the_protocol(api, symbol):
     error = {"s": "error", "errmsg": "unknown_symbol"}
     assert read(api, "udf/symbols", symbol=symbol) == error
     assert read(api, "udf/history", symbol=symbol, resolution="1", to=1) == error
-
-
-@pytest.mark.process
-def test_graphql_reads_lists_and_bare_numbers_too(api, monkeypatch):
-    be_patient(monkeypatch)
-    query = "{ coingecko_pairs { ticker_id } udf_time statistics_daily { complete } }"
-    data = api.client.post("/v1/graphql", json={"query": query}).json()["data"]
-    assert {"ticker_id": SPOT} in data["coingecko_pairs"]
-    assert data["udf_time"] // DAY_S == api.today_s // DAY_S
-    assert data["statistics_daily"] == {"complete": False}

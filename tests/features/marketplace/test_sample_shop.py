@@ -47,6 +47,7 @@ async def test_the_bots_list_once_then_deliver_and_rule(outcry_node, tmp_path):
         assert ruled.arbiter_fee == 0 < ruled.arbiter_fee_ppm
 
 
+@pytest.mark.long
 async def test_a_listing_has_an_unlisted_discussion_while_it_is_open(outcry_node):
     async with AsyncExitStack() as stack:
         seller, room = await connected(stack, outcry_node, XOM=100), discussion_room(1)

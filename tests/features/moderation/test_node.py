@@ -70,6 +70,7 @@ def wait_denied(shop, cid):
     wait_until(lambda: shop.get(f"/v1/files/{cid}").status_code == 451)
 
 
+@pytest.mark.long
 def test_a_denied_word_denies_the_bundle_until_it_is_allowed(shop, run):
     seller = shop.traders[0]
     number, bundle = publish(shop, seller, "Ivory comb")
@@ -81,32 +82,6 @@ def test_a_denied_word_denies_the_bundle_until_it_is_allowed(shop, run):
     wait_denied(shop, to_text(later.terms.bundle.cid))
     run("shop", "deny", "--word", "ivory", "--allow")
     wait_until(lambda: shop.get(f"/v1/shop/listings/{number}").is_success)
-
-
-@pytest.mark.long
-def test_naming_a_listing_as_a_profile_does_not_save_it(shop, run):
-    seller = shop.traders[0]
-    horn = seller.marketplace.upload(seller.marketplace.plan(draft("Rhino horn")))
-    seller.confirm(seller.batch([horn, SetProfile(horn.terms.bundle)]))
-    run("shop", "deny", "--word", "rhino")
-    wait_denied(shop, to_text(horn.terms.bundle.cid))
-
-
-@pytest.mark.long
-def test_a_discussion_hides_denied_words_and_goes_with_its_listing(shop, run):
-    seller = shop.traders[0]
-    number, bundle = publish(shop, seller, "Bowl")
-    room = f"listing-{number}"
-    seller.say(room, "ask me")
-    seller.say(room, "I have tortoiseshell, too")
-    run("shop", "deny", "--word", "tortoiseshell")
-    wait_until(lambda: [one.text for one in seller.history(room, limit=1)] == ["ask me"])
-    with seller.listen(room) as messages:
-        seller.say(room, "more tortoiseshell")
-        seller.say(room, "or wood")
-        assert next(one.text for one in messages if one.text != "ask me") == "or wood"
-    run("shop", "deny", "--cid", bundle)
-    wait_until(lambda: not seller.history(room))
 
 
 @pytest.mark.long

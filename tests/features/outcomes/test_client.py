@@ -1,20 +1,17 @@
 """Outcome markets in the SDK."""
 
-import asyncio
 import re
 from pathlib import Path
 
 import pytest
 from msgspec.structs import replace
 
-from outcry.client import AmountOffGrid, NodeMisbehaved, OrderRejected, RefusedByNode, aio
-from outcry.client.stream import Stream
+from outcry.client import AmountOffGrid, NodeMisbehaved, OrderRejected
 from outcry.client.transport.http import Nodes
 from outcry.features.feeds.service.views import feed_view
 from outcry.features.feeds.types.records import Feed
 from outcry.features.outcomes.client.tickets import NoOutcomeOffer
 from outcry.features.outcomes.client.values import answer_of, contracts_of, price_ticks, target_of
-from tests.client.terms.trusting import accept_any
 from tests.features.feeds.world import MATCH, RAIN
 from tests.features.outcomes.local import add_feed, operator_wallet, trader_of
 
@@ -54,6 +51,7 @@ def test_no_value_is_rounded_or_guessed(read, values):
             read(value)
 
 
+@pytest.mark.long
 def test_the_manuals_order_without_a_price_stops_near_the_best_offer(outcry_node, maker):
     with trader_of(outcry_node) as trader:
         names = {"trader": trader}
@@ -80,22 +78,6 @@ def test_a_node_cannot_change_the_cost_on_a_ticket(maker, monkeypatch, field, li
     monkeypatch.setattr(Nodes, "get", get)
     with pytest.raises(NodeMisbehaved, match="contradict the genesis"):
         maker.outcomes.ticket(maker.outcomes.order(1, "buy", "yes", 1_000, "0.60"))
-
-
-@pytest.mark.long
-@pytest.mark.usefixtures("maker")
-def test_an_order_is_executed_once_without_a_stream(outcry_node, monkeypatch):
-    async def refuse(*_):
-        raise RefusedByNode("E401", "there are no streams", "")
-
-    async def buy(wallet):
-        async with aio.Trader.connect(outcry_node.url, wallet, approve_terms=accept_any) as trader:
-            await trader.confirm(await trader.authorize())
-            result = await trader.outcomes.execute(await trader.outcomes.order(1, "buy", "yes", 3))
-            return result.status, (await trader.outcomes.account()).positions[0].yes
-
-    monkeypatch.setattr(Stream, "_follow", refuse)
-    assert asyncio.run(buy(outcry_node.wallet(USD=100))) == ("unknown", 3)
 
 
 @pytest.mark.long

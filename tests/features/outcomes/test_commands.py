@@ -83,11 +83,12 @@ def test_nothing_is_bought_if_the_ticket_is_declined(bob, monkeypatch):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("line", ["outcome cancel 1 1", "outcome cancel 1", "order cancel-all"])
-def test_orders_are_cancelled(alice, line):
-    assert "0.40" in alice("outcome orders")
-    alice(line)
-    assert alice("outcome orders") == "there are no orders\n"
+def test_orders_are_cancelled(alice):
+    for line in "outcome cancel 1 1", "outcome cancel 1", "order cancel-all":
+        assert "0.40" in alice("outcome orders")
+        alice(line)
+        assert alice("outcome orders") == "there are no orders\n"
+        alice("outcome buy 1 no 10 0.40")
 
 
 @pytest.mark.long
@@ -123,18 +124,6 @@ def test_operators_require_a_credential(outcry_node, outcry, alice):  # noqa: F8
     assert "E382" in alice("outcome buy 1 no 1 0.1 --dry-run", code=1)
     assert "E383" in alice("outcome sell 1 no 1 0.1 --dry-run", code=1)
     assert "switched off" in outcry("outcome", "list", "--node", outcry_node.url).err
-
-
-@pytest.mark.long
-@pytest.mark.usefixtures("alice")
-def test_a_halt_shows_before_any_order_is_sent(outcry_node, bob):
-    bob("outcome buy 1 yes 5")
-    assert "can be sold" in str(bob("portfolio --json"))
-    local.halt_by_a_move(outcry_node)
-    assert "halted" in bob("outcome list")
-    assert "no orders, because operators are moving" in bob("outcome show 1")
-    assert "E380" in bob("outcome sell 1 yes all --dry-run", code=1)
-    assert "can be sold" not in str(bob("portfolio --json"))
 
 
 @pytest.mark.long

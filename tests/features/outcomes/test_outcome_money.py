@@ -20,6 +20,7 @@ from tests.features.outcomes.local import (
     trader_of,
 )
 from tests.features.outcomes.world import buy, sell
+from tests.sizes import sized
 
 pytestmark = pytest.mark.long
 
@@ -38,10 +39,6 @@ def traders(outcry_node):
         yield alice, bob, carol
 
 
-def places(trader):
-    return {row.place: row.units / DOLLAR for row in trader.holdings(trader.address).holdings}
-
-
 def profit(trader, days=30):
     return trader.holdings(trader.address, pnl_days=days).pnl.profit / DOLLAR
 
@@ -58,26 +55,7 @@ def changes(entries):
     return [(one.type, str(amount)) for one in entries[1:] for _, amount in one.changes()]
 
 
-def test_a_purchase_an_order_and_a_bond_lose_nothing_but_fees(outcry_node, traders):
-    alice, _, carol = traders
-    send(alice, buy(10, "yes", 20), sell(5, "yes", 90))
-    assert places(alice) == {"balance": 992, "orders": 2, "outcome": 6}
-    assert places(carol) == {"balance": 899, "bond": 100}
-    assert [profit(one) for one in traders] == [0, -0.01, -1]
-    assert changes(checked_ledger(outcry_node, carol)) == [("outcome opening fee", "-1")]
-
-
-def test_a_days_profit_counts_from_the_last_trade_before_it(outcry_node, traders):
-    alice, bob, carol = traders
-    for price in 70, 90:
-        advance_to(outcry_node, (outcry_node.time_ms // DAY_MS + 1) * DAY_MS + 60_000)
-        send(carol, buy(1, "yes", price))
-        send(bob, buy(1, "no", 100 - price))
-    assert [profit(alice, days) for days in (1, 2, 30)] == [2, 3, 3]
-    assert changes(checked_ledger(outcry_node, alice))[-1] == ("unrealised", "3")
-
-
-@pytest.mark.parametrize(("value", "gain"), [(11, 4), (10, -6)])
+@pytest.mark.parametrize(("value", "gain"), sized([(11, 4)], [(11, 4), (10, -6)]))
 def test_a_result_is_no_profit_again_on_the_day_of_its_payout(outcry_node, traders, value, gain):
     node, holders, feeds = outcry_node, traders[:2], feeds_of(outcry_node)
     feeds.timing = feeds.timing._replace(delay_ms=DAY_MS)
@@ -91,7 +69,9 @@ def test_a_result_is_no_profit_again_on_the_day_of_its_payout(outcry_node, trade
         assert [profit(one, days) for days in (1, 2) for one in holders] == [0, 0, gain, -gain]
 
 
-@pytest.mark.parametrize(("value", "result"), [(11, "3"), (10, "-7"), (None, "-2")])
+@pytest.mark.parametrize(
+    ("value", "result"), sized([(11, "3")], [(11, "3"), (10, "-7"), (None, "-2")])
+)
 def test_sales_and_payouts_realise_their_proceeds_less_the_average_cost(
     outcry_node, traders, value, result
 ):

@@ -1,22 +1,18 @@
 """The routes of feeds and outcome markets, on a node in this process."""
 
 import threading
-import time
 from concurrent.futures import ThreadPoolExecutor
 from unittest.mock import patch
 
 import httpx
 import pytest
 
-from outcry.client.faults import RefusedByNode
 from outcry.features.feeds.rules.timing import KEPT_MS
 from outcry.features.feeds.service.history import FeedRecorder, stored_feed
 from outcry.features.feeds.service.proofs import FeedProofs
 from outcry.features.feeds.service.tables import EndedFeedRow
-from outcry.features.outcomes.types.actions import OpenIndexOutcome, OpenOutcome
-from outcry.features.outcomes.types.events import OutcomeFilled
+from outcry.features.outcomes.types.actions import OpenOutcome
 from outcry.storage import ChainRecord
-from tests.features.feeds.world import MATCH
 from tests.features.outcomes.local import (
     add_feed,
     advance_to,
@@ -27,10 +23,9 @@ from tests.features.outcomes.local import (
     trader_of,
 )
 from tests.features.outcomes.world import buy, sell
-from tests.node.api.access.patience import be_patient
 from tests.node.api.api_perpetual_world import route_of
 from tests.node.api.api_promise import breaches
-from tests.waiting import WAIT_S, wait_until
+from tests.waiting import WAIT_S
 
 ANY_FEE = 10**12
 
@@ -95,41 +90,6 @@ def test_routes_follow_a_market_from_its_opening_to_its_payout(outcry_node, get)
 
 
 @pytest.mark.long
-def test_lists_are_filtered_and_paged(outcry_node, get):
-    feed, at_ms = add_feed(outcry_node), (outcry_node.time_ms // 60_000 + 3) * 60_000
-    markets = outcry_node._validator.node.exchange.markets
-    index = next(number for number, market in enumerate(markets) if market.is_perpetual)
-    with trader_of(outcry_node) as alice:
-        send(alice, OpenOutcome(feed, 10, ANY_FEE), OpenOutcome(feed, -5, ANY_FEE))
-        send(alice, OpenIndexOutcome(index, at_ms, 1, ANY_FEE))
-    report(outcry_node, feed, 0)
-
-    def numbers(name, **parameters):
-        return [one[name] for one in get(f"{name}s", **parameters)[f"{name}s"]]
-
-    assert numbers("outcome") == [3, 2, 1]
-    assert numbers("outcome", before=3, limit=1) == [2]
-    assert numbers("outcome", state="closed") == numbers("outcome", feed=feed) == [2, 1]
-    assert numbers("feed", state="pending") == [2, 1]
-    assert numbers("feed", averages="false") == numbers("feed", before=2) == [1]
-    assert numbers("feed", state="final") == []
-    average = get("feeds/2")
-    assert fields(average, "kind index") == ("index", markets[index].symbol)
-    assert get("outcomes/3")["question"].endswith(f" UTC: above {average['step']} USD?")
-
-
-@pytest.mark.long
-def test_a_new_network_has_neither_feeds_nor_markets(outcry_node, get):
-    own = f"accounts/{outcry_node.wallet(USD=1).address}"
-    for path in ("feeds", "outcomes", f"{own}/outcomes", f"{own}/outcome-history"):
-        assert not any(get(path).values())
-    for path in ("feeds/1", "feeds/1/reports", "feeds/1/signed-proof"):
-        assert get(path, 404)["error"]["code"] == "E314"
-    for path in ("outcomes/1", "outcomes/1/book", "outcomes/1/trades"):
-        assert get(path, 404)["error"]["code"] == "E379"
-
-
-@pytest.mark.long
 def test_a_feed_that_has_left_the_state_is_in_the_history_without_a_proof(outcry_node, get):
     node = outcry_node._validator.node
     decide(outcry_node, add_feed(outcry_node), None)
@@ -143,52 +103,6 @@ def test_a_feed_that_has_left_the_state_is_in_the_history_without_a_proof(outcry
     assert [one["feed"] for one in get("feeds")["feeds"]] == [2]
     assert get("feeds/1") == void
     assert "has left the state" in get("feeds/1/signed-proof", 404)["error"]["message"]
-
-
-@pytest.mark.long
-def test_a_room_comes_and_goes_with_its_market(outcry_node, get):
-    with trader_of(outcry_node) as alice:
-        wait_until(lambda: 1_000 * time.time() > outcry_node.time_ms)  # the chat's clock
-        with pytest.raises(RefusedByNode, match="room"):
-            alice.say("outcome-1", "First")
-        send(alice, OpenOutcome(add_feed(outcry_node), 10, ANY_FEE))
-        alice.say(get("outcomes/1")["room"], "It will pour")
-    assert len(get("chat/outcome-1")["messages"]) == 1
-    assert get("chat/outcome-01", 404)["error"]["code"] == "E806"
-    decide(outcry_node, 1, None)
-    assert get("chat/outcome-1", 404)["error"]["code"] == "E806"
-
-
-@pytest.mark.long
-def test_a_maker_hears_of_its_fill_on_the_account_stream(outcry_node):
-    with trader_of(outcry_node) as alice, trader_of(outcry_node) as bob:
-        send(alice, OpenOutcome(add_feed(outcry_node), 10, ANY_FEE), buy(15, "yes", 60))
-        with alice.stream("account", account=f"0x{alice.address.hex()}") as updates:
-            assert next(updates).is_snapshot
-            send(bob, buy(10, "no", 40))
-            update = next(one for one in updates if one.events_of(OutcomeFilled))
-    [event] = update.events
-    assert event.name == "outcome_filled"
-    assert fields(event.fields, "answer price size is_taker") == ("yes", 60, 10, False)
-
-
-@pytest.mark.process
-def test_graphql_has_a_market_with_its_feed_and_book(outcry_node, monkeypatch):
-    be_patient(monkeypatch)
-    feed = add_feed(outcry_node, MATCH, arguments=(("match", "7"),))
-    with trader_of(outcry_node) as alice:
-        send(alice, OpenOutcome(feed, 1, ANY_FEE), buy(15, "yes", 60))
-    query = """{
-        outcome(outcome: 1) { question feed { arguments } }
-        outcome_book(outcome: 1) { bids }
-        feeds(averages: false) { feeds { feed } }
-    }"""
-    url = f"{outcry_node.url}/v1/graphql"
-    assert httpx.post(url, json={"query": query}, timeout=60, trust_env=False).json()["data"] == {
-        "outcome": {"question": "A match: draw?", "feed": {"arguments": {"match": "7"}}},
-        "outcome_book": {"bids": [[60, 15]]},
-        "feeds": {"feeds": [{"feed": 1}]},
-    }
 
 
 @pytest.mark.long

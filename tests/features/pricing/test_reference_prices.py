@@ -64,6 +64,7 @@ def test_a_price_counts_once_it_has_held_for_most_hours():
     assert world.price_after(1, (15_000, THOUSAND)) == 1.5
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("absurd", [(10**11, 1), (1, 1_000 * THOUSAND)], ids=["high", "low"])
 def test_an_absurd_price_weighs_only_as_much_as_its_cheaper_side(absurd):
     assert Markets().price_after(MOST_HOURS, (11_000, THOUSAND), (*absurd, FREE)) == 1.1

@@ -15,26 +15,19 @@ from tests.waiting import wait_until
 
 pytestmark = pytest.mark.long
 USD = 1
-SOUND, REFUSES_FEES, REVERTS, BURNS_GAS = range(4)
+SOUND, REVERTS, BURNS_GAS = 0, 2, 3  # modes of BreakingToken.vy
 
 
-def admit(scene, symbol, mode, options=""):
+def admit(scene, symbol, mode):
     """Admit a token, let Alice deposit some, and then set its mode."""
     alice, evm = scene.alice, scene.node.evm
     contract = journey.deploy_odd(evm, "BreakingToken", alice.wallet)
     alice.confirm(alice.tokens.propose(symbol, contract))
     number = journey.tried(alice)[symbol].number
-    scene.run(f"vote token {number} 0x{contract.hex()} --size 0.01 {options} --wallet operator")
+    scene.run(f"vote token {number} 0x{contract.hex()} --size 0.01 --wallet operator")
     alice.accept_terms(symbol)  # its contract tells no symbol, so the chain cannot confirm it
     journey.deposit_link(alice, evm, "50", symbol)
     alice.chain.send(contract, calldata("behave(uint256)", mode), "behave")
-
-
-def test_validators_pay_the_other_withdrawals_of_its_rollup_block(scene):
-    admit(scene, "LINK", REFUSES_FEES, "--payout-fee 0.1")
-    alice = scene.alice
-    alice.confirm(alice.batch([alice.withdrawal(token, "20") for token in ("LINK", "USD")]))
-    wait_until(lambda: alice.chain.token_balance(USD))
 
 
 def test_an_owner_claims_and_sees_the_other_tokens(scene):

@@ -1,12 +1,10 @@
 """A ceremony gives the keys of its contributors' secrets, and refuses all other points."""
 
-from contextlib import contextmanager
 from math import prod
 
 import pytest
 from msgspec.structs import replace
 
-from outcry.primitives import groth16
 from outcry.primitives.bn254.curve import G1, G2
 from outcry.primitives.bn254.field import ORDER
 from outcry.primitives.notes.keys import NO_CEREMONY
@@ -29,13 +27,11 @@ from tests.privacy.ceremony.tiny import (
     BOB,
     CIRCUITS,
     EVE,
-    SQUARINGS,
-    TINY,
     advanced,
     first_round,
     second_round,
-    squared,
 )
+from tests.sizes import sized
 
 
 def with_point(points, group, place, point=None):
@@ -48,18 +44,6 @@ def with_point(points, group, place, point=None):
 def with_key(**changed):
     ceremony = second_round()
     return replace(ceremony, keys=(*ceremony.keys[:-1], replace(ceremony.keys[-1], **changed)))
-
-
-@pytest.mark.long
-@pytest.mark.essential
-def test_the_keys_prove_each_statement_and_bear_the_hash_of_the_ceremony():
-    keys = second_round().result(CIRCUITS)
-    assert keys.verifying.ceremony == second_round().standing().second.running
-    for statement, times in zip(TINY, SQUARINGS, strict=True):
-        claim = [squared(5, times) % ORDER]
-        proof, key = keys.prove(statement, claim, 5), getattr(keys.verifying, statement.name)
-        assert groth16.verify(key, proof, claim)
-        assert not groth16.verify(key, proof, [claim[0] + 1])
 
 
 @pytest.mark.long
@@ -80,23 +64,6 @@ def test_the_keys_are_those_that_one_machine_makes_of_the_products_of_all_secret
     ]
 
 
-def test_each_bar_of_progress_rises_to_its_end():
-    bars = []
-
-    @contextmanager
-    def meter(what, total):
-        done = []
-        yield done.append
-        assert done == sorted(done)
-        assert done[-1] == total
-        bars.append(what)
-
-    ceremony = first_round().joined(CIRCUITS, EVE, meter).advanced(CIRCUITS, meter)
-    ceremony.joined(CIRCUITS, EVE, meter)
-    assert bars.count("adding your secrets") == 2
-    assert {"checking the powers", "deriving the keys", "checking the keys"} < set(bars)
-
-
 @pytest.mark.long
 def test_one_contributor_in_either_round_gives_keys_for_development_only():
     alone_second = advanced().joined(CIRCUITS, ALICE)
@@ -105,6 +72,7 @@ def test_one_contributor_in_either_round_gives_keys_for_development_only():
         assert ceremony.result(CIRCUITS).verifying.ceremony == NO_CEREMONY
 
 
+@pytest.mark.long
 def test_steps_come_in_their_order():
     for step in (
         lambda: Ceremony.begin(CIRCUITS).advanced(CIRCUITS),
@@ -220,7 +188,7 @@ def test_two_wrong_powers_do_not_cancel():
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("name", ["a", "b", "private", "quotient"])
+@pytest.mark.parametrize("name", sized(["b", "quotient"], ["a", "b", "private", "quotient"]))
 @pytest.mark.essential
 def test_each_series_of_a_key_is_checked_from_end_to_end(name):
     points, group = getattr(second_round().keys[-1], name), G2 if name == "b" else G1

@@ -125,6 +125,7 @@ def test_a_position_can_lie_at_the_last_place():
     assert OPENING.witness(OPENING.compile(), opening_claim(secrets, context=0), secrets)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("seed", range(12))
 def test_a_liquidation_takes_what_the_formula_says_and_nothing_else(seed):
     draw = random.Random(seed)

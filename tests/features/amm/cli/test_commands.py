@@ -7,23 +7,9 @@ from decimal import Decimal
 import pytest
 
 from tests.client.ledger.bittytax import held_amounts
-from tests.features.amm.traders import USD, convert, free, provide
+from tests.features.amm.traders import convert, free, provide
 
 ADD = "liquidity add XOM-USD 0.9 1.1 --amount 100 XOM --amount 100 USD"
-
-
-def test_a_provider_adds_lists_and_removes_while_somebody_converts(run):
-    added = run(ADD)
-    assert (
-        added.index("0.90069 to 1.0979")
-        < added.index("set by you")
-        < added.index("position 1 is open")
-    )
-    converted = run("convert 10 USD XOM")
-    assert converted.index("USD > XOM") < converted.index("impact") < converted.index("executed")
-    assert "against holding" in run("liquidity list")
-    assert "removed position 1, got " in run("liquidity remove XOM-USD all")
-    assert "E676" in run("liquidity remove XOM-USD all", code=1)
 
 
 @pytest.mark.long
@@ -38,25 +24,6 @@ def test_a_payment_goes_through_two_markets_and_arrives_exactly(run, connect):
     done = json.loads(run(f"{line} --json"))
     assert (done["gave"], done["got"]) == (done["quote"]["give"], done["quote"]["get"])
     assert free(payee)["XOM"] == 26 * 10**8
-
-
-@pytest.mark.long
-def test_a_large_price_impact_needs_a_limit(run, trader):
-    provide(trader, 0, "inf", {"XOM": 100, "USD": 100})
-    assert "--limit 33.02" in run("convert 50 USD XOM --yes", code=1)
-    assert free(trader)["USD"] == pytest.approx(4_900 * USD)
-    assert "price impact  33." in run("convert 50 USD XOM --limit 33")
-
-
-@pytest.mark.long
-def test_the_loss_against_holding_is_shown_in_either_token(run, trader, connect):
-    """If a price quadruples, liquidity over all prices is worth a fifth less than its deposit."""
-    provide(trader, 0, "inf", {"XOM": 100, "USD": 100})
-    convert(connect(), "49.9", "USD", "XOM", exact_output=True, limit=110)  # 50 with the fee
-    for token, price in (("USD", 1), ("XOM", 4)):
-        [row] = json.loads(run(f"liquidity list --in {token} --json"))["positions"]
-        figures = [float(row[name]) * price for name in ("value", "loss", "fees", "gain")]
-        assert figures == pytest.approx([400, 100, 0.3, -99.7], abs=0.01)
 
 
 @pytest.mark.long

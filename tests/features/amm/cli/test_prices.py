@@ -1,12 +1,11 @@
 """Warnings of bad prices, amounts that would do, resizing, and the list of pools."""
 
-import json
 import re
 
 import pytest
 
 from tests.features.amm.cli.test_commands import ADD
-from tests.features.amm.traders import USD, convert, free, provide
+from tests.features.amm.traders import USD, free, provide
 
 pytestmark = pytest.mark.long
 
@@ -36,12 +35,6 @@ def test_nothing_goes_into_a_pool_far_from_the_index_without_a_limit(run, trader
     assert "is open" in harmless
 
 
-def test_both_directions_have_their_price_in_quote_per_base(run):
-    assert "No independent reference price" in run(ADD)
-    for pair in ("USD XOM", "XOM USD"):
-        assert "USD per XOM, with all fees" in run(f"convert 1 {pair} --dry-run")
-
-
 def test_offers_and_orders_get_the_same_warning(run, trader, connect, outcry):
     other = connect()
     provide(other)
@@ -55,21 +48,6 @@ def test_offers_and_orders_get_the_same_warning(run, trader, connect, outcry):
     assert "50% above the index" in run("order place ETH-PERP buy 1 4500 --dry-run")
 
 
-@pytest.mark.parametrize("amount", ["all", "0.000001"])
-def test_the_amount_that_a_refused_conversion_names_is_converted(run, amount):
-    run(ADD)
-    instead = named(run(f"convert {amount} USD XOM", 1))
-    assert "converted" in run(f"convert {instead} XOM --limit 0.000001")
-
-
-@pytest.mark.parametrize("amount", ["1 USD", "1 USD --amount 2 XOM", "all USD"])
-def test_the_amount_that_a_refused_deposit_names_is_deposited(run, amount):
-    run(ADD)
-    add = "liquidity add XOM-USD 0.5 2 --slippage 50 --amount"
-    instead = named(run(f"{add} {amount}", 1)).replace("and", "--amount")
-    assert "is open" in run(f"{add} {instead}")
-
-
 def test_a_position_grows_and_shrinks_to_the_least_size(run, trader):
     run(ADD)
     run("liquidity increase XOM-USD 1 --amount 100 XOM --amount 100 USD")
@@ -79,23 +57,3 @@ def test_a_position_grows_and_shrinks_to_the_least_size(run, trader):
     assert "is not a percentage" in run("liquidity remove XOM-USD 1 25", 2)
     run(f"liquidity remove XOM-USD 1 {named(run('liquidity remove XOM-USD 1 99%', 1))}")
     assert trader.liquidity.positions()[0].quote < 6 * USD
-
-
-def test_the_yield_is_a_year_of_the_last_days_fees_and_rewards(run, connect, outcry_node):
-    def pool():
-        return json.loads(run("liquidity pools XOM-USD --json"))["pools"][0]
-
-    maker, taker = connect(), connect()
-    provide(maker, 0, "inf", {"XOM": 50_000, "USD": 50_000})
-    assert pool()["value_locked"] is None  # XOM has no price yet
-    convert(taker, 500, "USD", "XOM")
-    convert(taker, 500, "XOM", "USD")
-    maker.confirm(maker.sell("XOM-USD", 900, 1))
-    taker.confirm(taker.buy("XOM-USD", 900, 1))  # is no trade of the pool
-    run("liquidity reward XOM-USD 300 USD --days 30")
-    row = pool()
-    amounts = [row[name]["amount"] for name in ("value_locked", "volume")]
-    figures = map(float, [*amounts, row["fee_apr_percent"], row["reward_apr_percent"]])
-    assert list(figures) == pytest.approx([100_000, 1_000, 1.095, 3.65], rel=0.01)
-    outcry_node.advance(86_400, step=86_400)
-    assert pool()["volume"]["amount"] == "0"

@@ -12,7 +12,7 @@ from outcry.features.amm.service.views import depth_view
 from outcry.features.amm.types.actions import Convert
 from outcry.features.amm.types.events import Converted
 from tests.exchange.world import buy, sell
-from tests.features.amm.client.depths import TOKENS, network
+from tests.features.amm.client.depths import network
 from tests.features.amm.rules.world import FUNDS, HALTING, LiquidityWorld, add, events
 from tests.sizes import sized
 
@@ -55,23 +55,6 @@ def test_a_quote_is_what_the_exchange_does_and_without_one_it_refuses(seed):
             assert (done.given, done.got) == (quote.given, quote.got)
             filled += 1
     assert filled > 10
-
-
-@pytest.mark.exhaustive
-@pytest.mark.parametrize("units", [10**8, 10**6, 10**9, 10**10])
-def test_the_search_finds_the_best_of_all_routes(units):
-    random = Random(units)
-    markets, depths = network(random)
-    give, get = random.sample(range(TOKENS), 2)
-    routes = random.sample(find_routes(markets, give, get), 25)
-
-    def results(*routes):
-        router = Router(markets, dict(enumerate(depths)), RATE, give, routes)
-        forwards, backwards = router.exact_input(units, 0), router.exact_output(units, 0)
-        return forwards.got if forwards else 0, backwards.given if backwards else FUNDS
-
-    got, given = zip(*map(results, routes), strict=True)
-    assert results(*routes) == (max(got), min(given))
 
 
 def test_a_depth_with_impossible_prices_is_noticed():

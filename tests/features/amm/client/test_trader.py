@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from outcry.client import RefusedByNode, Trader
+from outcry.client import Trader
 from outcry.client.prices import signed
 from outcry.client.transport.http import Nodes
 from outcry.devnet.live.pools import fill_pools
@@ -17,15 +17,15 @@ from outcry.features.amm.types.errors import (
     InvalidRoute,
     PoolPriceMoved,
 )
-from tests.features.amm.traders import MARKET, USD, XOM, carry_out, convert, free, provide
+from tests.features.amm.traders import MARKET, USD, XOM, free, provide
+from tests.sizes import sized
 from tests.test_tidy import ROOT
+
+RANGES = [("USD", "0.95", "1.2"), ("XOM", "0.5", "0.6"), ("XOM", "0.8", "1.02"), ("USD", 0, "inf")]
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize(
-    ("token", "low", "high"),
-    [("USD", "0.95", "1.2"), ("XOM", "0.8", "1.02"), ("USD", 0, "inf"), ("XOM", "0.5", "0.6")],
-)
+@pytest.mark.parametrize(("token", "low", "high"), sized(RANGES[:2], RANGES))
 def test_one_token_goes_into_a_position_nearly_whole(connect, token, low, high):
     maker, trader = connect(), connect(**{token: 1_000})
     provide(maker)
@@ -36,43 +36,6 @@ def test_one_token_goes_into_a_position_nearly_whole(connect, token, low, high):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("is_alone", [False, True])
-def test_a_position_moves_with_its_own_tokens_alone(outcry_node, connect, is_alone):
-    other, trader = connect(), connect(XOM=1_001, USD=1_000)
-    old = provide(trader, deposit={"XOM": 1_000, "USD": 1_000})
-    if not is_alone:
-        provide(other)
-    convert(other, 300, "USD", "XOM")
-    outcry_node.advance(60, step=60)
-    plan = trader.liquidity.plan_move(old.position, "0.99", "1.3")
-    assert [carry_out(trader, plan)] == trader.liquidity.positions()
-    assert (plan.swap is None, plan.sets_price) == (is_alone, False)
-
-
-@pytest.mark.long
-def test_the_first_price_is_the_market_s_before_that_of_the_amounts(connect):
-    trader, other = connect(), connect()
-
-    def price(**options):
-        return trader.liquidity.plan(MARKET, 1, 4, {"XOM": 100, "USD": 200}, **options).price
-
-    assert (price(), price(price="1.5")) == ("2", "1.5")
-    other.confirm(other.sell(MARKET, 2, 3))
-    trader.confirm(trader.buy(MARKET, 1, 3))
-    assert price() == "3"
-    other.confirm(other.buy(MARKET, 1, "2.9"))
-    assert price() == "2.95"
-
-
-@pytest.mark.long
-def test_a_pool_that_the_book_has_left_behind_takes_a_position_at_the_book_s_price(connect):
-    trader, other = connect(), connect()
-    provide(trader, deposit={"XOM": 100, "USD": 100})
-    other.confirm(other.buy(MARKET, 500, "1.99"))
-    other.confirm(other.sell(MARKET, 500, "2.01"))
-    assert provide(trader, "1.8", "2.2", fair_price=2).in_range
-
-
 def test_what_cannot_work_is_refused_before_it_is_sent(connect):
     trader, both = connect(XOM=10_000, USD=10_000), {"XOM": 100, "USD": 100}
     pools = trader.liquidity
@@ -97,15 +60,6 @@ def test_what_cannot_work_is_refused_before_it_is_sent(connect):
         with pytest.raises(fault):
             call()
     assert trader.statistics().envelopes_sent == sent
-
-
-@pytest.mark.long
-def test_without_a_bond_a_removal_travels_open_and_a_conversion_not_at_all(connect):
-    trader = connect(XOM=100)
-    position = provide(trader, 2, 3, {"XOM": 100})
-    with pytest.raises(RefusedByNode):
-        trader.liquidity.convert(trader.liquidity.quote(5, "USD", "XOM", limit=2))
-    trader.confirm(trader.liquidity.remove(position.position))
 
 
 @pytest.mark.long

@@ -89,6 +89,7 @@ def test_a_group_moves_liquidity_to_another_market(world):
     world.do(world.alice, Together(), RemoveLiquidity(1), add(quote=DEPOSIT - 1, market=1))
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("actions", "code"),
     [

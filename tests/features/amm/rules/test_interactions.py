@@ -100,7 +100,7 @@ def any_action(rng, market):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("seed", range(sized(4, 100)))
+@pytest.mark.parametrize("seed", range(sized(2, 100)))
 def test_a_group_that_passes_its_trial_can_repay_its_loans(seed):
     """Its orders meet icebergs, their sender's own orders, range orders and the band."""
     rng, world = Random(seed), LiquidityWorld(HALTING)

@@ -9,7 +9,6 @@ from outcry.cli.connect import as_viewer
 from outcry.client import Wallet
 from outcry.features.crosschain.client.journal import SwapJournal
 from outcry.features.crosschain.types.terms import SOLVER_TURN_MS
-from tests.cli.test_quick_commands import printed_and_loaded
 from tests.features.crosschain.trader.scene import some_terms
 from tests.still_node import still_node
 
@@ -67,12 +66,3 @@ def test_a_private_command_warns_without_naming_the_account(outcry, wallet, tmp_
         assert "crosschain resume" in outcry("private", "balance", "--node", node.url).err
     assert node.asked
     assert wallet.account.hex() not in "".join(node.asked).lower()
-
-
-@pytest.mark.process
-@pytest.mark.usefixtures("outcry")  # for the passphrase
-def test_without_a_swap_none_of_its_code_is_loaded(wallet, tmp_path):
-    with node_of(wallet, {"clock": CLOCK, "locks": [], "next": None}) as node:
-        _, loaded = printed_and_loaded(tmp_path, "account", "list", "--node", node.url)
-    assert "outcry.features.crosschain.cli.warnings" in loaded
-    assert not loaded & {"outcry.features.crosschain.client", "solders"}

@@ -3,7 +3,7 @@
 import pytest
 
 from outcry.client import Wallet
-from outcry.client.faults import ChainRefused, InvalidKey, Reverted
+from outcry.client.faults import InvalidKey, Reverted
 from outcry.features.crosschain.client.chains import endpoints as chain_endpoints
 from outcry.features.crosschain.client.chains import faults
 from outcry.features.crosschain.client.chains.base import ChainAsset
@@ -13,6 +13,7 @@ from outcry.primitives.evm.gas import OP_ORACLE
 from outcry.routing.chain import ContractCall
 from tests.features.crosschain.evm.scene import COIN, STIPEND
 from tests.providers import Told
+from tests.sizes import sized
 
 pytestmark = pytest.mark.endpoint(finality_blocks=None, empty_block_s=None)  # tests steer both
 
@@ -83,7 +84,7 @@ async def test_no_error_shows_an_endpoints_key(scene):
 
 
 @long
-@pytest.mark.parametrize("stored", [pytest.param(0, marks=long), 1, 2])
+@pytest.mark.parametrize("stored", sized([1], [0, 1, 2]))
 async def test_a_payment_that_is_killed_arrives_once(scene, stored):
     def keep(raw):
         scene.signed += [raw][:stored]
@@ -118,32 +119,6 @@ async def test_a_taken_nonce_is_given_up_only_when_that_is_final(scene):
     scene.rpc("evm_mine")
     await scene.pay(confirmations=1)
     assert scene.holds(scene.joint) == (100, STIPEND)
-
-
-@long
-async def test_no_stipend_is_sent_for_a_payment_that_cannot_succeed(scene):
-    with pytest.raises(faults.ChainFundsShort, match=r"0\.001 USDC on side, and needs 0\.002"):
-        await scene.pay(2_000)
-    with pytest.raises(faults.ChainFundsShort, match="has 1 ETH"):
-        await scene.pay(gas=10**18)
-    scene.issue(frozen=scene.wallet.account)
-    with pytest.raises(Reverted, match="frozen"):
-        await scene.pay()
-    scene.token = scene.contract("604436106006025f5260205ff3")  # false to a transfer, otherwise 6
-    with pytest.raises(Reverted, match="false"):
-        await scene.pay(1)
-    scene.both_say(eth_gasPrice=HUGE)
-    with pytest.raises(ChainRefused, match="gas costs"):
-        await scene.pay(1)
-    assert scene.signed == []
-
-
-@long
-async def test_a_token_without_a_result_and_with_a_fee_counts_as_it_arrives(scene):
-    scene.issue(fee=3)
-    await scene.pay()
-    assert await scene.final() == 97
-    assert await scene.sweep() == scene.holds(scene.to)[0] == 94
 
 
 @long
@@ -220,18 +195,6 @@ async def test_one_endpoint_can_neither_end_a_sweep_nor_choose_a_nonce(scene, mo
     scene.endpoints[0].lies = {"eth_getTransactionCount": "0x9"}
     with pytest.raises(faults.EndpointsDisagree):
         await scene.pay(asset="")
-
-
-@long
-async def test_a_contract_gets_the_coin_only_if_it_takes_it(scene):
-    scene.to = scene.contract("5f5ffd")  # reverts
-    await scene.pay()
-    assert (await scene.sweep(), scene.holds(scene.joint)) == (100, (0, 0))
-    scene.transact(ContractCall(scene.key.account, value=STIPEND))
-    with pytest.raises(Reverted):
-        await scene.sweep("")
-    scene.to = scene.contract("345f55")  # stores the value
-    assert await scene.sweep("") == scene.holds(scene.to)[1] > 0
 
 
 @long

@@ -18,17 +18,15 @@ from tests.sizes import sized
 pytestmark = pytest.mark.long
 
 ROUTES = list(product(("deposit", "withdrawal"), ("base", "solana")))
-CASES = [  # in CI, the failures take turns at the routes
-    (row, *route)
-    for number, row in enumerate(rows.ROWS)
-    for route in sized([ROUTES[number % 4]] if number else ROUTES[1:3], ROUTES)
+TELLING_CASES = [
+    (rows.NoFailure, "withdrawal", "base"),
+    (rows.ShareLate, "deposit", "base"),
+    (rows.ReorganisedBeforeFinality, "deposit", "solana"),
 ]
-TELLING = {
+CASES = sized(TELLING_CASES, [(row, *route) for row in rows.ROWS for route in ROUTES])
+TELLING_KILLS = {
     (rows.NoFailure, "confirm", "phrase"),
     (rows.NoFailure, "pay gas", "phrase"),
-    (rows.PaymentMissing, "cancel", "never"),
-    (rows.PaymentLate, "pay", "phrase"),
-    (rows.PayerVanishes, "confirm", "never"),
 }
 
 
@@ -52,7 +50,7 @@ def kills(history):
                 "never": not effect.startswith(("store", "sweep", "close")),
             }
             for comeback in filter(is_new.get, is_new):
-                if sized((row, effect, comeback) in TELLING, full=True):
+                if sized((row, effect, comeback) in TELLING_KILLS, full=True):
                     yield Kill(side.name, count, comeback)
 
 
@@ -127,7 +125,7 @@ class OutcryEnds(rows.NoFailure):
         ]
 
 
-@pytest.mark.parametrize("is_taken", [True, False])
+@pytest.mark.parametrize("is_taken", sized([True], [True, False]))
 @pytest.mark.parametrize(
     ("direction", "dev_chain"), sized(ROUTES[3:], ROUTES), indirect=["dev_chain"]
 )

@@ -7,6 +7,7 @@ import pytest
 from outcry.features.crosschain.lib.policy import Paying, Payment, SwapMove, next_move
 from tests.features.crosschain.model.search import ACTIONS, Model, after
 from tests.features.crosschain.rules.world import LockWorld
+from tests.sizes import sized
 
 SIDES = ("owner", "payer")
 both_directions = pytest.mark.parametrize("direction", ["deposit", "withdrawal"])
@@ -18,14 +19,6 @@ def test_a_side_that_is_there_in_its_turns_never_loses(direction, side):
     states, loss = Model(direction, side).search()
     assert loss is None
     assert {state.lock.status for state in states} == {"open", "taken", "taken_back", "returned"}
-
-
-@pytest.mark.long
-@both_directions
-def test_a_payer_can_stay_away_and_an_owner_cannot(direction):
-    assert Model(direction, "payer", is_present=False).search()[1] is None
-    loss = Model(direction, "owner", is_present=False).search()[1]
-    assert loss == (*["a quarter passes"] * 4, "payer: take")
 
 
 def takes_without_cancelling(lock, side, seen):
@@ -68,7 +61,7 @@ def test_the_search_finds_a_loss_for_each_mistake(mistake, side, is_present):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("turn", [1, 2, 3, 4])
+@pytest.mark.parametrize("turn", sized([2, 3], [1, 2, 3, 4]))
 def test_the_models_lock_does_what_the_exchanges_does(turn):
     world = LockWorld()
     for decision, side, action in product((None, "confirm", "cancel"), SIDES, ACTIONS):

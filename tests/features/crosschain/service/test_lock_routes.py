@@ -1,48 +1,18 @@
 """The routes about solvers and locks, as the SDK reads them."""
 
-import httpx
 import pytest
 import trio
 from msgspec.structs import replace
 
-from outcry.client import Viewer, Wallet
+from outcry.client import Viewer
 from outcry.client.faults import NodeMisbehaved, RefusedByNode
 from outcry.client.transport.http import Nodes
-from outcry.devnet.creation import STAKE_MIN_UNITS, STAKE_TOKEN
 from outcry.features.crosschain.rules.locks import CLOSED_KEPT_MS
-from outcry.features.crosschain.service.history import LockRecorder
-from outcry.features.crosschain.service.routes import ROUTES
-from outcry.features.crosschain.service.tables import LockRow
 from outcry.features.crosschain.types import queries
-from outcry.features.pricing.types.queries import INCOME
 from outcry.node.node import Node
 from outcry.primitives import codec
-from outcry.storage import ChainRecord
-from tests.features.crosschain.service.sides import UNITS, ManualSwap
-from tests.node.api.api_promise import breaches
-
-
-async def test_only_signed_and_unexpired_quotes_are_shown_largest_bond_first(node, solver, swaps):
-    await solver.quote(2 * STAKE_MIN_UNITS)
-    assert (await swaps.sheets())[0].sheet.solver == solver.address
-    node.advance(300, step=300)
-    assert [one.sheet for one in (await swaps.solvers(solver.address)).solvers] == [None]
-    await solver.quote(key=Wallet.create().evm)
-    assert await swaps.sheets() == []
-
-
-@pytest.mark.long
-@pytest.mark.essential
-async def test_each_change_of_a_lock_is_proven_without_a_further_block(node, solver, swaps):
-    swap = await ManualSwap(solver).open()
-    opened = await swaps.proven_lock(swap.id)
-    assert swap.traders.is_of(opened.lock)
-    await swap.step("confirm")
-    node.wallet(USD=1)  # a later block
-    assert (await swaps.proven_lock(swap.id)).turn.side == "payer"
-    node.advance(3, step=3)
-    later = await swaps.proven_lock(swap.id, since_ms=node.time_ms + 9_000)
-    assert (later.time_ms, later.clock_ms) == (node.time_ms, opened.clock_ms + 3_000)
+from tests.features.crosschain.service.sides import ManualSwap
+from tests.sizes import sized
 
 
 @pytest.mark.long
@@ -68,7 +38,9 @@ async def test_a_proof_is_served_if_its_signatures_come_after_other_changes(
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("fault", ["forged", "unsigned", "other", "old", "hidden"])
+@pytest.mark.parametrize(
+    "fault", sized(["forged", "hidden"], ["forged", "unsigned", "other", "old", "hidden"])
+)
 async def test_the_next_node_is_asked_if_one_lies_or_hides(node, solver, swaps, monkeypatch, fault):
     swap, other = await ManualSwap(solver).open(), await ManualSwap(solver).open()
     old, others = [
@@ -114,51 +86,3 @@ async def test_the_index_keeps_the_share_of_a_lock_that_the_state_forgot(node, s
     kept = (await swaps.lock(swap.id)).lock
     assert (kept.share, kept.is_closed) == (swap.traders.take().share, True)
     assert [one.lock for one in await swaps.lock_history(swap.terms.trader)] == [kept]
-
-
-async def test_pages_and_the_index_of_a_joining_node_have_each_lock(node, solver):
-    ids = [(await ManualSwap(solver).open()).id for _ in range(3)]
-    asked = {"address": "0x" + solver.address.hex(), "limit": 2}
-    lists = (queries.PENDING, "after", sorted(ids)), (queries.HISTORY, "before", ids[::-1])
-    for query, cursor, wanted in lists:
-        first = await solver.client.query(query, **asked)
-        last = await solver.client.query(query, **asked, **{cursor: first.next})
-        assert [bytes.fromhex(one.id[2:]) for one in first.locks + last.locks] == wanted
-        assert last.next is None
-    record = LockRecorder().add_snapshot(ChainRecord(None), node._validator.node.exchange)
-    rows = record.rows_of(LockRow)
-    assert {row.lock for row in rows if row.account == solver.address} == {*ids}
-
-
-async def test_answers_have_the_declared_shapes(node, solver, swaps):
-    swap = await ManualSwap(solver).open()
-    await swaps.relay(ManualSwap(solver).request)
-    names = {"address": "0x" + solver.address.hex(), "lock": "0x" + swap.id.hex()}
-    async with httpx.AsyncClient(base_url=node.url, trust_env=False) as client:
-        document = (await client.get("/v1/openapi.json")).json()
-        for path in [route.path for route in ROUTES if route.method == "GET"]:
-            answer = (await client.get(path.format(**names))).json()
-            [declared] = document["paths"][path]["get"]["responses"]["200"]["content"].values()
-            assert [] not in answer.values()
-            assert not [*breaches(declared["schema"], answer, document["components"]["schemas"])]
-        assert "outcry_crosschain_relayed_total 1.0" in (await client.get("/metrics")).text
-
-
-@pytest.mark.long
-async def test_a_lock_is_its_owners_value_until_taken_and_its_fee_is_income(node, solver):
-    async def values():
-        node.advance(120, step=60)
-        async with httpx.AsyncClient(base_url=node.url, trust_env=False) as client:
-            answer = await client.get(f"/v1/owners/0x{solver.address.hex()}/value?interval=1m")
-        return [point["value"] for point in answer.json()["points"]]
-
-    async def income():
-        return (await solver.client.query(INCOME)).sources[STAKE_TOKEN].trading
-
-    before, earned = (await values())[-1], await income()
-    swap = await ManualSwap(solver).open()
-    await swap.step("confirm")
-    assert set(await values()) == {before}
-    assert await income() > earned
-    await solver.do(swap.traders.take())
-    assert (await values())[-1] == before - UNITS

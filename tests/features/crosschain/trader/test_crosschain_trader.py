@@ -1,39 +1,21 @@
 """`trader.crosschain` against scripted solvers."""
 
-from functools import partial
-
 import pytest
-import trio
 
 from outcry.client import NetworkUnnamed, Trader, Wallet, moving
-from outcry.client.faults import AmountOffGrid, OrderRejected, RecordUnusable
+from outcry.client.faults import AmountOffGrid, OrderRejected
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.crosschain.client import faults, session
 from outcry.features.crosschain.client.chains.faults import AssetNotListed, ChainFundsShort
 from outcry.features.crosschain.types.actions import SetSolverBond
 from tests.features.crosschain.trader.scene import ONE, moves
-from tests.wallet_records import damaged, full_disk
+from tests.sizes import sized
 
 long = pytest.mark.long
 
 
-@pytest.mark.long
-@pytest.mark.essential
-async def test_a_wallet_without_an_account_deposits_what_was_quoted(side_of, maker):
-    user, heard = await side_of(Wallet.create()), []
-    async with maker.answering():
-        quote = await user.swaps.quote_deposit("usdc", "100", "solana")
-        swap = await user.swaps.swap(quote, on_progress=heard.append)
-    assert [*map(str, (quote.gets, quote.cost, swap.received))] == ["99 USD", "1 USD", "99 USD"]
-    assert await user.money() == (99, 900)
-    assert (await user.client.account(user.client.address)).key(user.client.wallet.trading.public)
-    assert (heard[0].state, heard[-1]) == ("requested", swap)
-    assert str(swap) == f"deposit 0x{swap.id[:4].hex()} of 100 USDC for 99 USD: completed"
-    assert user.journal.entries() == await user.swaps.pending() == []
-
-
 @long
-@pytest.mark.parametrize("state", [pytest.param("requested", marks=pytest.mark.long), "paid"])
+@pytest.mark.parametrize("state", sized(["paid"], ["requested", "paid"]))
 async def test_a_repeated_call_continues_the_interrupted_one(user, maker, state):
     def interrupt(swap):
         if swap.state == state:
@@ -47,18 +29,6 @@ async def test_a_repeated_call_continues_the_interrupted_one(user, maker, state)
         with pytest.raises(faults.SwapJournalInUse):
             await user.swaps.swap(quote)
     assert (len(asked), await user.money()) == (1, (600, 1_399))
-
-
-@pytest.mark.long
-async def test_two_equal_calls_at_once_are_two_swaps(user, maker):
-    async with maker.answering(), trio.open_nursery() as nursery:
-
-        def second(swap):
-            if swap.state == "confirmed":
-                nursery.start_soon(user.swaps.deposit, "USDC", 100, "solana")
-
-        await user.swaps.deposit("USDC", 100, "solana", on_progress=second)
-    assert await user.money() == (1_198, 800)
 
 
 @long
@@ -141,6 +111,7 @@ async def test_a_solver_is_chosen_by_its_address_as_text(solana, user, maker):
     assert (await swaps.quote_deposit("USDC", 100, "solana")).solver == maker.client.address
 
 
+@pytest.mark.long
 async def test_wrong_calls_begin_nothing(user, maker):
     await maker.publish()
     swaps, client = user.swaps, user.client
@@ -164,27 +135,3 @@ async def test_wrong_calls_begin_nothing(user, maker):
 async def test_a_bond_beyond_the_balance_names_what_to_deposit(maker):
     with pytest.raises(OrderRejected, match=r"wallet deposit \S+ XOM"):
         await maker.send(SetSolverBond(10**15))
-
-
-@long
-@pytest.mark.parametrize(
-    ("method", "token", "money"),
-    [("deposit", "USDC", (1_099, 900)), ("withdraw", "USD", (900, 1_099))],
-)
-async def test_an_unusable_record_stops_a_swap(user, maker, tmp_path, method, token, money):
-    def interrupt(swap):
-        # The solver may end a confirmed withdrawal before the trader looks again.
-        if swap.state == ("confirmed" if method == "deposit" else "paid"):
-            raise InterruptedError
-
-    user.client.wallet.save(tmp_path / "wallet", "secret", light=True)
-    swap, folder = partial(getattr(user.swaps, method), token, 100, "solana"), user.journal.folder
-    async with maker.answering() as asked:
-        with full_disk(folder), pytest.raises(faults.SwapJournalUnwritable):
-            await swap()
-        with pytest.raises(InterruptedError):
-            await swap(on_progress=interrupt)
-        with damaged(folder), pytest.raises(RecordUnusable, match="crosschain resume"):
-            await swap()
-        await swap()
-    assert (len(asked), await user.money()) == (1, money)

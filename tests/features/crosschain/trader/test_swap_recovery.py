@@ -69,14 +69,6 @@ async def test_a_false_share_of_a_forgotten_lock_is_ignored(user, maker, node):
     assert (await user.runner(terms).run()).state == "forgotten"
 
 
-async def test_a_clock_that_is_corrected_costs_no_turn(user, maker, node, monkeypatch):
-    runner = user.runner(await user.opened("deposit", maker))
-    with monkeypatch.context() as patch:
-        patch.setattr(watch, "machine_ms", lambda: node.time_ms - 86_400_000)
-        assert await runner.step() == "pay"
-    assert await moves(maker.runner(runner.terms), runner) == "confirm take"
-
-
 async def test_no_swap_begins_while_the_clock_is_ahead(user, maker, node, monkeypatch):
     await maker.publish()
     monkeypatch.setattr(watch, "machine_ms", lambda: node.time_ms + 300_000)

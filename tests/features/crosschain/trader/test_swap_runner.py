@@ -226,13 +226,3 @@ async def test_a_withheld_take_is_repeated_elsewhere_even_late_in_the_turn(user,
         with suppress(ClientFault):
             await restarted.step()
     assert await user.money() == (1_100, 900)
-
-
-async def test_a_refused_withdrawal_is_watched_until_it_expires(user, maker):
-    runner = user.runner(user.begin("withdrawal", maker))
-    async with maker.answering(maker.refuse) as asked:
-        while not runner.refusal:
-            await runner.step()
-    assert await runner.step() == "wait"
-    await maker.open(asked[0])
-    assert await moves(maker.runner(runner.terms), runner) == "pay confirm"

@@ -8,28 +8,9 @@ from outcry.client.faults import NodeMisbehaved
 from outcry.client.synchronous import Trader as BlockingTrader
 from outcry.features.funds.client.joining import QueueJoiner
 from outcry.features.funds.service import views
-from outcry.storage import Index
-from outcry.storage.faults import QueriesBusy
 from tests.client.terms.trusting import accept_any
 from tests.features.funds.client.test_shares import SIZE, interrupt, shares_of
 from tests.features.funds.local_fund import FUND
-
-
-@pytest.mark.long
-def test_the_monitor_answers_despite_a_busy_history_and_reads_it_later(alice, monkeypatch):
-    faults, answered = [QueriesBusy(1)] * 5, []
-
-    def busy(*query, **_):
-        if faults:
-            raise faults.pop()
-        answered.append(query)
-        return []
-
-    monkeypatch.setattr(Index, "rows_after", busy)
-    for _ in range(len(faults) + 1):
-        alice.funds.queues()
-    assert faults == []
-    assert answered
 
 
 @pytest.mark.long

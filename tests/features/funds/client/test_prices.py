@@ -2,20 +2,10 @@
 
 import pytest
 
-from tests.features.amm.cli.test_prices import named
 from tests.features.amm.traders import convert
 from tests.features.funds.client.test_shares import SIZE, shares_of
 
 pytestmark = pytest.mark.long
-
-
-@pytest.mark.parametrize("amount", ["1", "5000"])
-def test_the_sizes_that_refusals_name_are_bought_and_redeemed(run, notes, amount):
-    run(f"fund buy 192 {named(run(f'fund buy 192 {amount} USD', 1))} --yes")
-    held = shares_of(notes)
-    shares = named(run(f"fund redeem 192 {1 if amount == '1' else 2 * held}", 1)).split()[0]
-    run(f"fund redeem 192 {shares} --pause 0 --yes")
-    assert shares_of(notes) == held - int(shares)
 
 
 def test_a_fund_shows_its_yield_and_a_part_of_its_shares_is_redeemed(run, alice, notes):

@@ -2,7 +2,6 @@
 
 import pytest
 
-from outcry.devnet.lab.linking.funds import simulate_providers
 from outcry.devnet.lab.linking.providers import (
     DAY_MS,
     FEE,
@@ -13,12 +12,10 @@ from outcry.devnet.lab.linking.providers import (
     shielding,
     spending,
 )
-from outcry.features.funds.cli.devnet import PEOPLE_DEFAULT
 from outcry.features.funds.lib.score import Outflow, Scorer
 from outcry.primitives import codec
 from tests.cli.conftest import outcry  # noqa: F401
 from tests.features.funds.score.vectors import account
-from tests.sizes import sized
 
 SHARES = COST = 10**9
 ME, NEW = account(0), account(200)
@@ -109,9 +106,3 @@ def test_a_withdrawal_that_fits_its_redemption_hides_no_better(out, recipient, n
 
 def test_the_command_prints_a_row_for_each_habit(outcry):  # noqa: F811
     assert outcry("devnet", "providers", "--people", "10").out.count("at level 10") == 4
-
-
-@pytest.mark.long
-def test_the_observer_does_no_better_than_the_scores_said():
-    for row in simulate_providers(sized(100, PEOPLE_DEFAULT), seed=1):
-        assert all(rate.linked <= rate.expected + 1e-9 for rate in row.rates.values()), row

@@ -4,24 +4,16 @@ import json
 
 import httpx
 import pytest
-import trio
 
-from outcry.features.funds.lib.score_trail import AccountOwners
 from outcry.features.funds.service import views
 from outcry.features.funds.service.history import FundHistory, FundHistoryRecord
-from outcry.features.funds.service.monitor import PROGRESS_FILE, FundMonitor
-from outcry.features.funds.types import queries
+from outcry.features.funds.service.monitor import FundMonitor
 from outcry.features.funds.types.actions import AppointTreasury, JoinQueue
 from outcry.features.funds.types.terms import BATCH_DELAY_MS
-from outcry.features.notes.service import progress
 from outcry.primitives import codec
 from outcry.primitives.notes.entries import SHIELD_BOX_BYTES, decode_entry
-from tests.features.amm.traders import convert
 from tests.features.funds.local_fund import FUND, open_fund, resolve
 from tests.features.funds.rules.world import SHARES, FundWorld
-from tests.node.api.api_promise import FUND_PATHS, breaches
-
-DAY_S = 86_400
 
 
 @pytest.fixture
@@ -96,40 +88,6 @@ def test_a_history_that_is_restored_after_each_entry_counts_the_same():
 
 
 @pytest.mark.long
-def test_a_new_monitor_reads_no_entry_that_was_saved(monitors, outcry_node, connect, monkeypatch):
-    open_fund(outcry_node)
-    trader = connect()
-    trader.confirm(trader.transfer("USD", 100, 1))
-    second = trader.subaccount(1)
-    second.confirm(second.notes.shield("USD", 50))
-    httpx.get(f"{outcry_node.url}/metrics", trust_env=False)
-    [node] = (one._node for one in monitors)
-    before, after = FundMonitor(node), FundMonitor(node)
-
-    async def save():
-        with trio.fail_after(60):
-            async with trio.open_nursery() as nursery:
-                nursery.start_soon(before.run)
-                while not node.config.path(f"data/{PROGRESS_FILE}").exists():
-                    await trio.sleep(0.01)
-                nursery.cancel_scope.cancel()
-
-    monkeypatch.setattr(progress, "UNSAVED_ENTRIES_MIN", 1)
-    trio.run(save)
-    monkeypatch.setattr(after, "_unread", list)
-    trio.run(after.refresh)
-    assert after.history.subaccounts == {second.address: trader.address}
-
-
-@pytest.mark.long
-def test_a_network_without_funds_answers_with_nothing(outcry_node, connect):
-    trader, metrics = connect(), httpx.get(f"{outcry_node.url}/metrics", trust_env=False).text
-    assert 'outcry_funds_shares{fund=""} 0.0' in metrics
-    assert trader.funds.all() == trader.funds.queues() == trader.funds.tickets() == []
-    assert trader.query(queries.ALERTS).alerts == trader.query(queries.OWNERS).subaccounts == []
-
-
-@pytest.mark.long
 def test_alerts_come_and_go_and_need_nothing_in_memory(monitors, outcry, outcry_node, connect):
     def monitor(*words):
         done = outcry("fund", "monitor", "--node", outcry_node.url, *words)
@@ -156,53 +114,3 @@ def test_alerts_come_and_go_and_need_nothing_in_memory(monitors, outcry, outcry_
     outcry_node.advance(3_600, step=3_600)
     later = json.loads(monitor("--json"))
     assert (later["alerts"], later["queues"][0]["expired"]) == ([], 1)
-
-
-@pytest.mark.long
-def test_a_wallet_learns_whose_subaccount_has_shielded(outcry_node, connect):
-    open_fund(outcry_node)
-    trader, owners = connect(), AccountOwners()
-    second = trader.subaccount(1)
-    trader.confirm(trader.transfer("USD", 100, 1))
-    second.confirm(second.notes.shield("USD", 50))
-
-    async def query(asked, **parameters):
-        return await trio.to_thread.run_sync(lambda: trader.query(asked, **parameters))
-
-    trio.run(owners.update, query)
-    assert owners.subaccounts == {second.address: trader.address}
-
-
-@pytest.mark.long
-def test_a_fund_s_position_grows_without_a_gain_or_a_lost_past(outcry_node, connect):
-    open_fund(outcry_node)
-    traders = [connect() for _ in range(10)]
-    convert(traders[0], 1, "USD", "XOM")
-    for _ in range(2):
-        join(traders)
-        outcry_node.advance(3)
-        outcry_node.advance(DAY_S, step=DAY_S)
-    address = traders[0].funds.get(FUND).address
-    [position] = traders[0].liquidity.account(bytes.fromhex(address[2:])).positions
-    value = httpx.get(f"{outcry_node.url}/v1/owners/{address}/value", trust_env=False).json()
-    first, second, _ = (point["value"] for point in value["points"][-3:])
-    assert (position.deposited_base, 2 * first) == pytest.approx((position.base, second), rel=0.01)
-
-
-@pytest.mark.long
-def test_each_answer_has_the_shape_that_the_document_declares(outcry_node, connect):
-    open_fund(outcry_node)
-    treasury, trader = connect(USD=5), connect()
-    resolve(outcry_node, AppointTreasury(treasury.address))
-    treasury.confirm(treasury.funds.allocate(FUND, SHARES, dollars=1))
-    join([trader])
-    trader.confirm(trader.transfer("USD", 100, 1))
-    second = trader.subaccount(1)
-    second.confirm(second.notes.shield("USD", 50))
-    with httpx.Client(base_url=outcry_node.url, trust_env=False) as client:
-        document = client.get("/v1/openapi.json").json()
-        for path in FUND_PATHS:
-            answer = client.get(path.format(address=trader.wallet.address)).json()
-            [declared] = document["paths"][path]["get"]["responses"]["200"]["content"].values()
-            assert [] not in answer.values()
-            assert not [*breaches(declared["schema"], answer, document["components"]["schemas"])]

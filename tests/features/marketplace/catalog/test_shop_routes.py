@@ -28,6 +28,7 @@ def stall():
         yield stall
 
 
+@pytest.mark.long
 def test_a_search_follows_a_listing_from_its_publication_to_its_end(stall):
     number = stall.publish(data := bundle("Kettle", later="kept"), category="food")
     assert stall.find("kettle") == stall.find(seller=stall.address, limit=1) == [number]

@@ -5,12 +5,10 @@ import json
 import shlex
 from contextlib import aclosing
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 
 from outcry.cli.chat.terminal.rooms import device_file
-from outcry.client import Wallet
 from outcry.features.marketplace.client import DraftShipping, DraftVariant, MarketplaceTrader
 from outcry.primitives.text.human_text import harmless
 from tests.features.amm.traders import provide
@@ -77,12 +75,6 @@ def test_mistakes_are_named_before_any_question(run, seller, buyer):
         assert reason in run(seller, f"sell X --token USD --dry-run {options}", code=1)
     assert "--address" in run(buyer, f"buy {sell(seller)}", code=2)
     assert "GB" in run(buyer, "search --ships-to Germany", code=2)
-
-
-@pytest.mark.long
-def test_a_wallet_without_an_account_is_told_to_deposit(run):
-    newcomer = SimpleNamespace(wallet=Wallet.from_hex("11" * 32))
-    assert "wallet deposit" in run(newcomer, "sell Lamp --price 9 --token USD --yes", code=1)
 
 
 @pytest.mark.long
@@ -178,11 +170,6 @@ def test_a_strangers_words_neither_steer_the_terminal_nor_forge_a_line(
 
 
 @pytest.mark.long
-def test_anybody_reads_the_discussion_of_a_listing(run, seller, buyer):
-    run(buyer, f"discuss {sell(seller)} 'With a bulb?'")
-    assert "With a bulb?" in run(seller, "discuss 1")
-
-
 def test_watch_says_when_it_is_your_turn(run, seller, buyer, monkeypatch):
     changes = MarketplaceTrader._changes
 

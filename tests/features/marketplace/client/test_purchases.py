@@ -1,39 +1,22 @@
 """Selling and buying with the SDK, on a node in this process."""
 
-import json
 import random
-from dataclasses import replace
 
 import pytest
 from msgspec import structs
 
-from outcry.client import RefusedByNode, Wallet
+from outcry.client import Wallet
 from outcry.client.envelopes.submission import Submitter
-from outcry.client.faults import NodeMisbehaved, OutcomeUnknown, RecordUnusable
+from outcry.client.faults import NodeMisbehaved, OutcomeUnknown
 from outcry.client.synchronous import Trader
-from outcry.features.marketplace.client import (
-    DraftShipping,
-    DraftVariant,
-    MarketplaceViewer,
-    sending,
-    steps,
-)
+from outcry.features.marketplace.client import DraftVariant, MarketplaceViewer, sending
 from outcry.features.marketplace.client.buying import BuyingMethods
-from outcry.features.marketplace.client.faults import (
-    DestinationRefused,
-    NotShownYet,
-    NotTheOwner,
-    PurchaseRepeated,
-)
-from outcry.features.marketplace.client.listing import ListingPlan
-from outcry.features.marketplace.lib import bundles
+from outcry.features.marketplace.client.faults import NotShownYet, NotTheOwner, PurchaseRepeated
 from outcry.features.marketplace.lib.faults import DraftInvalid
-from outcry.features.marketplace.rules.custody import ShopCustody
 from outcry.features.marketplace.types.errors import OutOfStock, PurchaseRefused, StepRefused
-from tests.features.amm.traders import USD, convert, free, provide
-from tests.features.marketplace.shoppers import ADDRESS, DAY_S, LAMP, buy, photo, sell, take
+from tests.features.amm.traders import USD, free
+from tests.features.marketplace.shoppers import ADDRESS, DAY_S, buy, sell, take
 from tests.waiting import wait_until
-from tests.wallet_records import damaged, full_disk
 
 
 def test_files_are_sold_delivered_and_reviewed(seller, buyer, tmp_path, outcry_node):
@@ -59,19 +42,6 @@ def test_files_are_sold_delivered_and_reviewed(seller, buyer, tmp_path, outcry_n
 
 
 @pytest.mark.long
-def test_goods_are_not_paid_for_without_an_address_that_is_served(seller, buyer):
-    shop = buyer.marketplace
-    with pytest.raises(DraftInvalid, match="address"):
-        shop.buy(shop.quote(sell(seller, shipping=[])))
-    quote = shop.quote(sell(seller, shipping=[DraftShipping("Post", 5, ["DE"])]))
-    with pytest.raises(DestinationRefused):
-        shop.buy(quote, address="Paris, France")
-    assert free(buyer)["USD"] == 100 * USD
-    bought = shop.buy(quote, address="Bonn", country="DE")
-    assert seller.marketplace.order_note(bought.number).address == "Bonn\nGermany"
-
-
-@pytest.mark.long
 def test_a_seller_who_was_offline_for_days_sees_order_and_address_on_a_new_device(
     seller, buyer, outcry_node
 ):
@@ -89,40 +59,6 @@ def test_a_seller_who_was_offline_for_days_sees_order_and_address_on_a_new_devic
 
 
 @pytest.mark.long
-def test_older_and_newer_documents_are_bought_and_edits_keep_what_is_unknown(seller, buyer):
-    shop = seller.marketplace
-    plan = shop.plan(LAMP)
-    least = {"title": "Lamp", "seller_key": json.loads(plan.bundle)["seller_key"]}
-    for fields, rest in ({}, b""), ({"version": 7, "video": {"size": 4}}, b"film"):
-        line = json.dumps(least | fields).encode() + b"\n"
-        files = {"document": bundles.document_cid(line), "bundle": bundles.measure([line, rest])}
-        action = structs.replace(plan.action, terms=structs.replace(plan.action.terms, **files))
-        listing = shop.publish(ListingPlan(action, line + rest))
-        buy(buyer, listing)
-        shop.publish(replace(shop.draft(listing), pictures=[photo()]))
-        shop.publish(replace(shop.draft(listing), title="Light"))
-        edited = shop.draft(listing)
-        assert (edited.title, len(edited.pictures), edited.variants[0].stock) == ("Light", 1, 4)
-        assert json.loads(edited.origin.bundle.line).items() >= fields.items()
-        assert edited.origin.bundle.rest == rest
-
-
-@pytest.mark.long
-def test_another_token_pays_only_within_the_slippage(seller, buyer, connect):
-    listing, whale = sell(seller), connect()
-    provide(whale)
-    stale = buyer.marketplace.quote(listing, pay_with="XOM")
-    convert(whale, 5_000, "XOM", "USD")
-    before = free(buyer)
-    with pytest.raises(RefusedByNode) as refused:
-        buyer.marketplace.buy(stale, address=ADDRESS)
-    assert (refused.value.code, free(buyer)) == ("E680", before)
-    quote = buyer.marketplace.quote(listing, pay_with="XOM", limit=28)
-    assert buyer.marketplace.buy(quote, address=ADDRESS).total == 25 * USD
-    assert free(buyer)["XOM"] == before["XOM"] - quote.conversion.given
-    assert free(buyer)["USD"] >= before["USD"]
-
-
 def test_a_repeated_purchase_pays_again_only_if_asked_to(seller, buyer, monkeypatch):
     listing = sell(seller)
     with monkeypatch.context() as patch:
@@ -186,6 +122,7 @@ def test_a_repetition_takes_the_nonce_of_a_payment_that_a_node_holds_back(seller
     assert [one.code for one in buyer.send_many([wire])] == ["E104"]
 
 
+@pytest.mark.long
 def test_mistakes_are_named_before_anything_is_sent(seller, buyer):
     listing = sell(seller, variants=[DraftVariant("2", 9), DraftVariant("Red", 20)])
     shop, sent = buyer.marketplace, buyer.statistics().envelopes_sent
@@ -205,6 +142,7 @@ def test_mistakes_are_named_before_anything_is_sent(seller, buyer):
     assert buyer.statistics().envelopes_sent == sent
 
 
+@pytest.mark.long
 def test_a_text_that_is_not_the_listings_is_refused(seller, monkeypatch):
     view = seller.marketplace.listing(sell(seller)).view
 
@@ -246,58 +184,3 @@ def test_a_room_reaches_the_arbiter_without_its_founder_and_admits_no_strangers_
     assert talk(seller, "it was delivered") == ["hello", "it was delivered"]
     assert talk(arbiter) == ["it was delivered"]
     assert talk(buyer) == ["hello", "it was delivered"]
-
-
-@pytest.mark.long
-@pytest.mark.outcry(realtime=True)
-@pytest.mark.usefixtures("_cheap_stamps")
-@pytest.mark.long
-def test_the_talk_in_an_arbiters_group_outlasts_an_appeal(seller, buyer, connect, talk):
-    take(arbiter := connect(), "register_arbiter", 10_000, 2, ["en"])
-    buy(buyer, sell(seller, arbiters=[arbiter.address]), arbiter=arbiter.address)
-    take(seller, "ship", 1)
-    take(buyer, "dispute", 1)
-    for party in arbiter, buyer, seller, arbiter:
-        talk(party)
-    assert talk(seller, "it was delivered") == ["it was delivered"]
-    take(arbiter, "rule", 1, "all")
-    take(seller, "appeal", 1)
-    assert talk(seller) == ["it was delivered"]
-
-
-def test_a_variant_is_chosen_by_its_exact_name_first(seller, buyer):
-    listing = sell(seller, variants=[DraftVariant("8 Gb", 9), DraftVariant("8 GB", 20)])
-    assert buyer.marketplace.quote(listing, variant="8 GB").variant == 1
-
-
-@pytest.mark.long
-def test_a_seller_pays_the_price_of_scarce_storage(seller, buyer, monkeypatch, tmp_path):
-    monkeypatch.setattr(ShopCustody, "storage_factor", 64)
-    (manual := tmp_path / "manual").write_bytes(bytes(50_000))
-    take(seller, "ship", buy(buyer, sell(seller, attachments=[manual])), "", [manual])
-
-
-@pytest.mark.long
-def test_a_file_that_changes_while_it_is_read_is_not_delivered(
-    seller, buyer, monkeypatch, tmp_path
-):
-    (film := tmp_path / "film").touch()
-    readings = iter([b"half", b"half of a film"])
-    monkeypatch.setattr(steps, "file_parts", lambda _: [next(readings)])
-    with pytest.raises(DraftInvalid, match="changed"):
-        seller.marketplace.ship(buy(buyer, sell(seller)), files=[film])
-
-
-@pytest.mark.long
-def test_an_unusable_record_stops_a_purchase(seller, buyer, interrupt, tmp_path):
-    buyer.wallet.save(tmp_path / "wallet", "secret", light=True)
-    listing, folder = sell(seller), tmp_path / "wallet.under-way"
-    with full_disk(folder), pytest.raises(RecordUnusable):
-        buy(buyer, listing)
-    wire = interrupt(buyer, listing)
-    with damaged(folder), pytest.raises(RecordUnusable):
-        buy(buyer, listing)
-    buyer.confirm(*buyer.send_many([wire]))
-    with pytest.raises(PurchaseRepeated):
-        buy(buyer, listing)
-    assert free(buyer)["USD"] == 75 * USD

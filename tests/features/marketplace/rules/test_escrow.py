@@ -17,6 +17,7 @@ from outcry.features.marketplace.types.terms import DAY_MS
 from tests.exchange.staking.staking_world import FUNDS
 from tests.exchange.world import codes, restored
 from tests.features.marketplace.rules.world import BOND, PRICE, RULING, STAGES, USD, XOM, file
+from tests.sizes import sized
 
 REFUNDED, RELEASED = (0, 0, 0, 0), (-10_000, 9_800, 0, 0)
 HALVED, AS_RULED = (-5_000, 4_900, 0, 0), (-2_240, 1_902, 300, 0)
@@ -45,6 +46,7 @@ def test_if_everybody_is_gone_the_money_arrives_at_the_deadline_and_needs_no_rev
     assert world.gains() == gains
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("stage", "gone"), [*product(STAGES, ("buyer", "seller", "first"))])
 def test_if_one_role_is_gone_the_others_come_to_the_end(world, stage, gone):
     world.reach(stage)
@@ -105,7 +107,7 @@ ALLOWED = {
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("stage", ALLOWED)
+@pytest.mark.parametrize("stage", sized(["shipped", "ruled"], ALLOWED))
 def test_any_two_steps_in_one_block_leave_one_state_and_pay_each_unit_once(world, stage):
     world.reach(stage)
     moves = list(product(("buyer", "seller", "first", "second"), all_steps()))
