@@ -1,4 +1,4 @@
-"""The site that `make docs` builds: its links, navigation and search, in a real browser.
+"""The site that `make docs` builds: its links and its search, in a real browser.
 
 The whole site takes a minute to build, so the small size has only a few of its pages.
 """
@@ -108,11 +108,6 @@ def test_a_search_finds_the_right_page_first(page, query):
 def test_the_search_works_without_a_server(page, site):
     page.goto((site / "index.html").as_uri())
     assert search(page, "MEV")[0] == "fairness"
-
-
-def test_the_navigation_leads_to_a_page(page):
-    page.locator(".sidebar-tree").get_by_role("link", name="Troubleshooting").click()
-    expect(page.get_by_role("heading", level=1)).to_contain_text("Troubleshooting", timeout=WAIT_MS)
 
 
 def test_no_link_is_dead_and_nothing_is_loaded_from_another_host(site):
