@@ -1,8 +1,8 @@
 """scripts/setup, run for real on a small project of the same shape, without a network.
 
 The small project's packages are wheels made here and found through the machine's own pip
-configuration (PIP_FIND_LINKS), which the script must respect. The whole set-up from the real
-lock is the `long` test at the end.
+configuration (PIP_FIND_LINKS), which the script must respect. CI itself begins with the
+set-up from the real lock.
 """
 
 import base64
@@ -25,7 +25,6 @@ pytestmark = pytest.mark.process
 
 ROOT = Path(__file__).resolve().parents[2]
 STEP_TIMEOUT_S = 120
-FULL_SETUP_TIMEOUT_S = 1_200
 
 BACKEND = '''
 """A build back end in twenty lines: an editable wheel that is one path file."""
@@ -112,6 +111,10 @@ class Checkout:
         python = self.root / ".venv" / "bin" / "python"
         return subprocess.check_output([str(python), "-I", "-c", program], text=True, cwd="/")
 
+    def has(self, module: str) -> bool:
+        program = f"from importlib.util import find_spec; print(bool(find_spec({module!r})))"
+        return self.python(program) == "True\n"
+
     def made(self) -> dict[Path, int]:
         """Every file of the environment with its time: unchanged when nothing was done."""
         return {path: path.lstat().st_mtime_ns for path in (self.root / ".venv").rglob("*")}
@@ -127,7 +130,9 @@ def write_checkout(folder: Path) -> Checkout:
     (made.root / "pyproject.toml").write_text(PYPROJECT)
     (made.root / "ours.py").write_text("WHERE = __file__\n")
     lock = write_wheel(made.wheels, "oneself", "1.0", "NUMBER = 1\n")
+    lock += write_wheel(made.wheels, "checker", "1.0", "")
     (made.root / "requirements.lock").write_text("# made for a test\n" + lock)
+    (made.root / "requirements.run").write_text("# names\noneself\n")
     return made
 
 
@@ -138,12 +143,12 @@ def checkout(tmp_path: Path) -> Checkout:
 
 @pytest.fixture(scope="module")
 def ready(tmp_path_factory: pytest.TempPathFactory) -> Checkout:
-    """A checkout that is set up, and with each test changes a little more."""
+    """A checkout that is set up to run, and with each test changes a little more."""
     made = write_checkout(tmp_path_factory.mktemp("ready"))
     temporary = made.home.with_name("temporary")
     temporary.mkdir()
     # pip asks a `rustc` that it finds for its version, and rustup's then writes into HOME
-    done = made.setup(TMPDIR=str(temporary), PATH="/usr/bin:/bin")
+    done = made.setup("--run", TMPDIR=str(temporary), PATH="/usr/bin:/bin")
     assert done.returncode == 0, done.stdout + done.stderr
     return made
 
@@ -153,7 +158,7 @@ def test_a_path_with_spaces_works_and_a_second_run_does_nothing(ready: Checkout)
         maxsplit=1
     ) == ["1", f"{ready.root / 'ours.py'}\n"]
     before = ready.made()
-    second = ready.setup(PATH="/usr/bin:/bin", PIP_FIND_LINKS="", PYTHON="/nowhere")
+    second = ready.setup("--run", PATH="/usr/bin:/bin", PIP_FIND_LINKS="", PYTHON="/nowhere")
     assert (second.returncode, second.stdout, second.stderr) == (0, "", "")
     assert ready.made() == before
 
@@ -167,70 +172,60 @@ def test_nothing_is_written_outside_the_checkout(ready: Checkout) -> None:
     ]
 
 
+def test_to_run_it_takes_less_and_the_rest_comes_when_it_is_needed(ready: Checkout) -> None:
+    assert not ready.has("checker")
+    assert "making .venv" not in ready.setup().stdout
+    assert ready.has("checker")
+    assert ready.setup("--run").stdout == ready.setup().stdout == ""
+    assert ready.setup("--fast").returncode == 2
+
+
 def test_another_pyproject_only_installs_the_project_again(ready: Checkout) -> None:
     kept = (ready.root / ".venv" / "pyvenv.cfg").stat()
     (ready.root / "pyproject.toml").write_text(PYPROJECT + "description = 'more'\n")
-    again = ready.setup()
+    again = ready.setup("--run")
     assert again.returncode == 0
     assert "installing outcry itself" in again.stdout
     assert "locked packages" not in again.stdout
     assert (ready.root / ".venv" / "pyvenv.cfg").stat().st_ino == kept.st_ino
-    assert ready.setup().stdout == ""
+    assert ready.setup("--run").stdout == ""
 
 
-def test_another_lock_rebuilds_and_forgets_what_it_no_longer_holds(ready: Checkout) -> None:
-    lock = write_wheel(ready.wheels, "another", "2.0", "NUMBER = 2\n")
-    (ready.root / "requirements.lock").write_text(lock)
-    assert ready.setup().returncode == 0
-    program = "import another, importlib.util; print(importlib.util.find_spec('oneself'))"
-    assert ready.python(program) == "None\n"
-
-
-def test_to_run_it_takes_less_and_the_rest_comes_when_it_is_needed(checkout: Checkout) -> None:
-    with (checkout.root / "requirements.lock").open("a") as lock:
-        lock.write(write_wheel(checkout.wheels, "checker", "1.0", ""))
-    (checkout.root / "requirements.run").write_text("# names\noneself\n")
-    has = "from importlib.util import find_spec; import oneself; print(bool(find_spec('checker')))"
-    assert checkout.setup("--run").returncode == 0
-    assert checkout.python(has) == "False\n"
-    assert checkout.setup("--run").stdout == ""
-    assert "making .venv" not in checkout.setup().stdout
-    assert checkout.python(has) == "True\n"
-    assert checkout.setup("--run").stdout == checkout.setup().stdout == ""
-    assert checkout.setup("--fast").returncode == 2
-
-
-def test_a_wrong_hash_is_refused_with_the_tail_of_the_log(checkout: Checkout) -> None:
-    write_wheel(checkout.wheels, "oneself", "1.0", "NUMBER = 'not what was locked'\n")
-    refused = checkout.setup()
-    assert refused.returncode == 1
-    assert "HASH" in refused.stderr
-    assert "  next: read" in refused.stderr
-    assert not (checkout.root / ".venv" / "outcry-setup.stamp").exists()
-
-
-@pytest.mark.parametrize("how", [signal.SIGTERM, signal.SIGKILL])
-def test_a_set_up_that_was_killed_is_made_good_by_the_next(
-    checkout: Checkout, how: signal.Signals
-) -> None:
-    process = subprocess.Popen(
+def interrupt_rebuilding(checkout: Checkout, how: signal.Signals) -> None:
+    with subprocess.Popen(
         [str(checkout.root / "scripts" / "setup")],
         env=checkout.environment(),
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         text=True,
-    )
-    assert process.stdout
-    first_line = process.stdout.readline()
-    assert "making .venv" in first_line
-    time.sleep(0.7)  # somewhere in the middle; whichever step it hits must be recoverable
-    process.send_signal(how)
-    process.wait(timeout=STEP_TIMEOUT_S)
-    process.stdout.close()
-    assert process.returncode != 0
-    again = checkout.setup()
+    ) as process:
+        assert process.stdout
+        assert "making .venv" in process.stdout.readline()
+        time.sleep(0.7)  # somewhere in the middle; whichever step it hits must be recoverable
+        process.send_signal(how)
+        assert process.wait(timeout=STEP_TIMEOUT_S) != 0
+
+
+@pytest.mark.parametrize("how", sized([signal.SIGTERM], [signal.SIGTERM, signal.SIGKILL]))
+def test_another_lock_rebuilds_even_after_a_kill_and_its_hashes_are_checked(
+    ready: Checkout, how: signal.Signals
+) -> None:
+    lock = write_wheel(ready.wheels, "another", "2.0", "NUMBER = 2\n")
+    lock += write_wheel(ready.wheels, "altered", "1.0", "")
+    (ready.root / "requirements.lock").write_text(lock)
+    (ready.root / "requirements.run").write_text("another\n")
+    interrupt_rebuilding(ready, how)
+    again = ready.setup("--run")
     assert again.returncode == 0, again.stdout + again.stderr
-    assert checkout.python("import oneself; print(oneself.NUMBER)") == "1\n"
+    assert ready.python("import another; print(another.NUMBER)") == "2\n"
+    assert not ready.has("oneself")
+
+    write_wheel(ready.wheels, "altered", "1.0", "NUMBER = 'not what was locked'\n")
+    refused = ready.setup()
+    assert refused.returncode == 1
+    assert "HASH" in refused.stderr
+    assert "  next: read" in refused.stderr
+    assert not (ready.root / ".venv" / "outcry-setup.stamp").exists()
 
 
 def commands(folder: Path, *, without: set[str]) -> str:
@@ -257,7 +252,9 @@ def test_without_a_compiler_and_without_sudo_it_prints_the_one_command(
     assert "next: sudo apt-get install -y" in refused.stderr
 
 
-def test_the_systems_python_is_preferred_if_it_is_complete(checkout: Checkout) -> None:
+def test_the_systems_python_is_preferred_if_it_is_complete(
+    checkout: Checkout, tmp_path: Path
+) -> None:
     system, other = checkout.home / "system" / "python3", checkout.home / "other" / "python3.11"
     for path in (system, other):
         path.parent.mkdir()
@@ -265,7 +262,8 @@ def test_the_systems_python_is_preferred_if_it_is_complete(checkout: Checkout) -
         path.chmod(0o755)
     script = checkout.root / "scripts" / "setup"
     script.write_text(script.read_text().replace("=/usr/bin/python3\n", f"='{system}'\n"))
-    found = {"PYTHON": "", "PATH": f"{other.parent}:{os.environ['PATH']}"}
+    tools = commands(tmp_path / "bin", without=set())  # with no real apt-get
+    found = {"PYTHON": "", "PATH": f"{other.parent}:{tools}"}
     assert f"({system})" in checkout.setup(**found).stdout
     system.write_text("#!/bin/sh\nexit 1\n")
     assert f"({other})" in checkout.setup(**found).stdout
@@ -277,36 +275,3 @@ def test_without_a_python_it_says_what_to_do(checkout: Checkout, tmp_path: Path)
     assert refused.returncode == 2, refused.stdout + refused.stderr
     assert "no Python 3.11, 3.12 or 3.13" in refused.stderr
     assert "next: " in refused.stderr
-
-
-@pytest.mark.long
-def test_the_whole_set_up_works_below_a_path_with_spaces(tmp_path: Path) -> None:
-    """From the real lock, through the machine's own index: minutes, and a network."""
-    root = tmp_path / "out cry"
-    root.mkdir()
-    kept = subprocess.run(
-        ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"],
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-        check=True,
-    ).stdout
-    for name in filter(None, kept.split("\0")):
-        (root / name).parent.mkdir(parents=True, exist_ok=True)
-        shutil.copy(ROOT / name, root / name, follow_symlinks=False)
-    environment = {name: text for name, text in os.environ.items() if name != "VIRTUAL_ENV"}
-    # The small size leaves out `make setup`, with which CI itself begins.
-    set_up = sized(["scripts/setup", "--run"], ["make", "setup"])
-    for command in (set_up, [".venv/bin/outcry", "--help"], set_up):
-        done = subprocess.run(
-            command,
-            cwd=root,
-            env=environment,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-            timeout=FULL_SETUP_TIMEOUT_S,
-            check=False,
-        )
-        assert done.returncode == 0, done.stdout + done.stderr
-    assert done.stdout == ""
