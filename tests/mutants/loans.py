@@ -66,7 +66,7 @@ class Days(_Calm, notes.Days):
 
 
 def attack(which):
-    return Story(rounds.test_an_attack_is_refused, arguments=(which,))
+    return Story(rounds.assert_refused, arguments=(which,))
 
 
 STORIES = [  # name, the mistake, the test, and what is changed

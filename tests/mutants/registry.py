@@ -6,7 +6,7 @@ for mutant in all_mutants():
 """
 
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import dataclass, replace
 from functools import cache, lru_cache
@@ -184,10 +184,10 @@ def read_places() -> dict[str, int]:
     return msgspec.json.decode(PLACES.read_bytes(), type=dict[str, int])
 
 
-def all_mutants() -> list[Mutant]:
-    """Every mutant, group by group, each at its place."""
+def all_mutants(groups: Iterable[str] = GROUPS) -> list[Mutant]:
+    """Every mutant of these groups, each at its place."""
     found: list[Mutant] = []
-    for group in GROUPS:
+    for group in groups:
         found += import_module(f"tests.mutants.{group}").MUTANTS
     names = [mutant.name for mutant in found]
     assert len(set(names)) == len(names), "every mutant has a name of its own"

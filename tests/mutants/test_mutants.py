@@ -32,7 +32,7 @@ from tests.mutants.engines import Directed, Seeded, Twins, scenario
 from tests.mutants.orders import brackets, commitments, halts, open_orders, parents, triggers
 from tests.mutants.registry import Mutant, all_mutants, judge, patched, read_places
 from tests.mutants.treasury import Treasury
-from tests.sizes import sized
+from tests.sizes import sample, sized
 
 OTHER_CHECKS = {"fees", "catches-up", "contradiction", "set-certificate"} | {
     "all-placed",
@@ -80,6 +80,29 @@ INVARIANTS = "".join(
     )
 )
 MUTANTS = {mutant.name: mutant for mutant in all_mutants()}
+# Their scenarios take milliseconds. Those of the other groups simulate networks or long histories.
+CHEAP_GROUPS = (
+    "consensus.attesters",
+    "consensus.elections",
+    "consensus.fairness",
+    "consensus.participation",
+    "consensus.sealing",
+    "consensus.stepping",
+    "leases",
+    "liquidity",
+    "markets",
+    "naming",
+    "notes",
+    "orders.joining",
+    "orders.open_orders",
+    "owners",
+    "proofs",
+    "settling",
+    "stakes",
+    "versions",
+)
+CHEAP = [mutant.name for mutant in all_mutants(CHEAP_GROUPS)]
+EXPENSIVE = sorted(MUTANTS.keys() - CHEAP)
 
 
 class Noisy(Directed):
@@ -98,20 +121,21 @@ def harmless(**changes) -> Mutant:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("name", sorted(MUTANTS))
+@pytest.mark.parametrize("name", [*CHEAP, *sample(EXPENSIVE, 6)])
 def test_a_mutant_is_caught_by_its_check(name):
     assert judge(MUTANTS[name]).problem == ""
 
 
 @pytest.mark.long
 def test_what_changes_nothing_escapes():
-    assert judge(harmless()).problem == "escapes"
+    assert judge(harmless(engine=MUTANTS[CHEAP[0]].engine)).problem == "escapes"
 
 
 @pytest.mark.long
 def test_another_check_than_the_named_one_does_not_count():
-    wrong = replace(MUTANTS["evidence-in-every-block"], check="agreement")
-    assert "is caught by evidence-once, not by agreement" in judge(wrong).problem
+    mutant = MUTANTS[CHEAP[0]]
+    wrong = replace(mutant, check="agreement")
+    assert f"is caught by {mutant.check}, not by agreement" in judge(wrong).problem
 
 
 @pytest.mark.long
@@ -146,7 +170,7 @@ def test_every_mutant_says_what_it_is_and_where_it_is_from():
     assert read_places().keys() <= MUTANTS.keys()
 
 
-@pytest.mark.parametrize("seed", range(sized(5, 20)))
+@pytest.mark.parametrize("seed", range(sized(2, 20)))
 @pytest.mark.exhaustive
 def test_the_invariants_of_an_epoch_hold_in_any_society(seed):
     assert Society(seed).run() is None

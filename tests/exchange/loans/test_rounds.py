@@ -69,6 +69,27 @@ def test_each_pledge_loses_the_same_part_and_a_hopeless_position_all():
     assert bob.position.pledges == (0, 0, 0, 0)
 
 
+def assert_refused(*tried):
+    """Each of these attacks is refused, and an honest round is held after them."""
+    world = crashed()
+    finder = world.validators[0]
+    scene = attacks.Scene(
+        world.weak(), healthy(world), world.quote(), NETWORK, finder.address, world.proof
+    )
+    for attack in tried:
+        action, fault = attack(scene)
+        before = world.balance(finder, 0)[0]
+        assert world.refusal(action, finder) == fault.code, attack.__name__
+        lost = before - world.balance(finder, 0)[0]
+        assert lost == (BOND if fault is ProofWrong else 0), attack.__name__
+    world.liquidate()
+
+
+@pytest.mark.long
+def test_every_attack_is_refused():
+    assert_refused(*attacks.ALL)
+
+
 def test_the_rest_of_a_position_goes_on():
     world = crashed()
     world.liquidate()
@@ -80,21 +101,7 @@ def test_the_rest_of_a_position_goes_on():
     world.count_with_secrets()
 
 
-@pytest.mark.parametrize("attack", attacks.ALL, ids=lambda attack: attack.__name__)
-@pytest.mark.exhaustive
-def test_an_attack_is_refused(attack):
-    world = crashed()
-    finder = world.validators[0]
-    scene = attacks.Scene(
-        world.weak(), healthy(world), world.quote(), NETWORK, finder.address, world.proof
-    )
-    action, fault = attack(scene)
-    before = world.balance(finder, 0)[0]
-    assert world.refusal(action, finder) == fault.code
-    assert before - world.balance(finder, 0)[0] == (BOND if fault is ProofWrong else 0)
-    world.liquidate()
-
-
+@pytest.mark.long
 def test_the_first_in_the_sequence_has_a_position_and_the_other_repeats_the_rest():
     world = crashed()
     first, second = world.validators[:2]
@@ -108,6 +115,7 @@ def test_the_first_in_the_sequence_has_a_position_and_the_other_repeats_the_rest
     assert [held.finder for held in world.entries(Round)] == [first.address, second.address]
 
 
+@pytest.mark.long
 def test_an_owner_who_is_first_saves_the_position():
     world = crashed()
     late = world.proved(world.proposal())
@@ -115,6 +123,7 @@ def test_an_owner_who_is_first_saves_the_position():
     assert world.refusal(late, world.validators[0]) == NoteSpent.code
 
 
+@pytest.mark.long
 def test_a_quote_serves_for_ten_seconds_after_it_has_held_last():
     world = crashed()
     early, late = (world.proved(world.proposal([one])) for one in world.weak())
@@ -146,6 +155,7 @@ def test_a_pledge_whose_market_has_ended_is_worth_nothing_and_stops_no_round():
     assert world.lenders.owed == 0
 
 
+@pytest.mark.long
 def test_a_forger_takes_no_more_than_weak_positions_could_hold():
     world = crashed()
     position = world.weak()[0]
@@ -157,6 +167,7 @@ def test_a_forger_takes_no_more_than_weak_positions_could_hold():
         assert world.refusal(action, world.validators[0]) == RoundMalformed.code
 
 
+@pytest.mark.long
 def test_a_round_names_a_known_tree_in_the_only_spelling():
     world = crashed()
     action, finder = world.proved(world.proposal()), world.validators[0]
@@ -166,6 +177,7 @@ def test_a_round_names_a_known_tree_in_the_only_spelling():
     assert world.refusal(replace(action, takings=[again, second]), finder) == NotAScalar.code
 
 
+@pytest.mark.long
 def test_a_flood_of_payments_keeps_no_validator_from_liquidating():
     world = crashed()
     stranger = world.proved(world.proposal())
