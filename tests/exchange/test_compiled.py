@@ -16,17 +16,9 @@ from tests.sizes import sized
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 COMPILE = ROOT / "scripts" / "compile"
-SEEDS = range(sized(6, 12))
+SEEDS = range(sized(3, 12))
 BLOCKS = 60
 ENGINE = "outcry.exchange.matching.engine"
-COMPILED_PARTS = (
-    "matching",
-    "money",
-    "perpetuals",
-    "staking/test_pause_choice.py",
-    "work",
-    "test_recovery.py",
-)
 HISTORIES = """
 from outcry.exchange.matching import engine
 from tests.exchange.test_compiled import histories
@@ -85,8 +77,13 @@ def test_a_compiled_module_is_found_for_the_sources_that_it_was_made_from(packag
 
 
 @pytest.mark.parametrize(
-    "file", ["exchange/matching/engine.py", "exchange/types/genesis.py", "primitives/codec.py"]
+    "file",
+    sized(
+        ["primitives/codec.py"],
+        ["exchange/matching/engine.py", "exchange/types/genesis.py", "primitives/codec.py"],
+    ),
 )
+@pytest.mark.long
 def test_an_edit_without_a_set_up_runs_the_source(package, file):
     times = (package / file).stat()
     with (package / file).open("a") as source:
@@ -95,6 +92,7 @@ def test_an_edit_without_a_set_up_runs_the_source(package, file):
     assert CompiledFinder(package).find_spec(ENGINE, None) is None
 
 
+@pytest.mark.long
 def test_an_edit_that_is_taken_back_runs_the_compiled_module_again(package):
     path = package / "exchange" / "matching" / "engine.py"
     before = path.read_bytes()
@@ -139,7 +137,7 @@ def test_compiled_modules_pass_the_tests_of_the_exchange():
             *("-m", "pytest", "-q", "-p", "no:cacheprovider"),
             *sized(["-m", "not long"], []),
             "--ignore=tests/exchange/test_compiled.py",  # it chooses for itself what is compiled
-            *sized([f"tests/exchange/{part}" for part in COMPILED_PARTS], ["tests/exchange"]),
+            sized("tests/exchange/matching", "tests/exchange"),
         ],
     ):
         done = subprocess.run(

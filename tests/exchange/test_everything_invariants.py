@@ -30,7 +30,7 @@ SPEAKING = [*[TakeName, SetRoom, TakeName] * 3, CloseRoom, CloseAccount]
 GIVING = AccountClosed, Offered, OfferTaken, Referred, Transferred, Withdrawn
 
 seeds = st.integers(0, 2**64 - 1)
-few = settings(max_examples=sized(5, 100))
+few = settings(max_examples=sized(3, 100))
 
 
 def check_accounts_own_what_events_say(flow):

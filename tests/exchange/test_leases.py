@@ -1,7 +1,7 @@
 """Room that people lease with the validators: what it costs, how much there is, when it ends."""
 
 import pytest
-from hypothesis import given
+from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from outcry.exchange.envelope import Scope
@@ -11,6 +11,7 @@ from outcry.features.leases import rules
 from outcry.features.leases.types import EndLease, Lease, Leased, LeaseEnded
 from tests.exchange.lease_world import MIB, RULES, LeaseWorld, file, live
 from tests.exchange.world import BASE, World, codes
+from tests.sizes import sized
 
 
 @pytest.fixture
@@ -23,6 +24,7 @@ def alice(world):
     return world.outsiders[0]
 
 
+@settings(max_examples=sized(4, 500))
 @given(st.integers(0, 2**64 - 1))
 @pytest.mark.long
 def test_whatever_people_lease_the_invariants_hold(seed):

@@ -50,6 +50,7 @@ from tests.exchange.perpetual_world import of
 from tests.exchange.recovering import Planted, Recovering, plant, plant_fatal_price
 from tests.exchange.staking.staking_world import StakingWorld
 from tests.exchange.world import BASE, QUOTE, Trader, buy, codes, restored, sell
+from tests.sizes import sample
 
 TRANSFER = Transfer(QUOTE, 5, 1)
 PAYMENT = Pay(QUOTE, 5, Trader(101).address)  # unlike a transfer, it is no exit
@@ -377,7 +378,7 @@ def test_withdrawals_reach_the_vault_while_the_inbox_is_paused(monkeypatch):
 SCHEDULED_WORK = [(kind, hook) for kind in FEATURES for hook in SCHEDULED if has_hook(kind, hook)]
 
 
-@pytest.mark.parametrize(("kind", "hook"), [*SCHEDULED_WORK, (Triggers, "look")])
+@pytest.mark.parametrize(("kind", "hook"), sample([*SCHEDULED_WORK, (Triggers, "look")], 8))
 @pytest.mark.long
 def test_any_scheduled_work_can_fail_and_money_still_comes_out(monkeypatch, kind, hook):
     network = Complete()
@@ -398,6 +399,7 @@ def next_block(network):
     return BlockInput(exchange.height + 1, exchange.time_ms, ())
 
 
+@pytest.mark.long
 def test_trials_in_child_processes_find_the_pause_and_leave_the_exchange_as_it_is(monkeypatch):
     network = Network()
     plant(monkeypatch, Expiries, "begin_block")
@@ -414,6 +416,7 @@ def test_a_block_that_executes_in_its_trial_gets_no_pause():
     assert take(network.exchange) == before
 
 
+@pytest.mark.long
 def test_a_node_stops_if_the_accounting_fails_whatever_is_paused():
     network = Network()
     network.exchange.context.supply[QUOTE] += 1

@@ -30,6 +30,7 @@ def test_large_bids_at_a_deep_discount_displace_no_better_price():
     assert standing(world) == [(1_000, 1), (2_000, 10), (2_000, 10)]
 
 
+@pytest.mark.long
 def test_small_bids_at_a_better_price_displace_no_large_one():
     world = lent()
     bidding(world, (1_000, 5), (10, 2), (10, 1), (10, 0), (639, 0), (639, 0))

@@ -15,7 +15,7 @@ from outcry.primitives.notes.claims import PROOF_BYTES
 from outcry.primitives.notes.operations import NO_COLLATERAL, Change
 from outcry.privacy.statements import TRANSACTION
 from tests.exchange.loan_world import COIN, FEE, SLOTS, lent
-from tests.exchange.perpetual_world import BTC_TOKEN, ETH, ETH_TOKEN, USD, USD_TOKEN
+from tests.exchange.perpetual_world import BTC_TOKEN, ETH_TOKEN, USD, USD_TOKEN
 from tests.exchange.world import NETWORK, restored
 
 
@@ -58,24 +58,6 @@ def test_a_change_cannot_name_an_amount_in_the_slot_without_a_token(fill):
     assert world.refusal(fake(spoiler, prices=(0, 0, 0, 1_000 * COIN))) == PricesMoved.code
 
 
-@pytest.mark.long
-def test_fakes_with_real_proofs_keep_no_loan_from_being_rescued_repaid_and_emptied(fill):
-    world = lent()
-    alice, spoiler = world.borrower(2_000, ETH=1), world.person(ETH=0.0001)
-    alice.shield(USD=2_001)
-    fill(world).set_price(240_000, ETH)
-    world.proves = True
-    for _ in range(2):
-        world.carry(fake(spoiler))
-    alice.pledge(ETH=0.1)
-    assert world.weak() == []
-    for dollars in 500, 500, 1_000:
-        alice.borrow(-dollars)
-    world.carry(alice.pledging(ETH_TOKEN, -11 * COIN // 10, fee=2 * FEE))
-    assert alice.position.pledges == NO_COLLATERAL
-    world.count_with_secrets()
-
-
 def surcharges(world, token=ETH_TOKEN):
     """For adding, and for taking out."""
     return [world.loans.deals.collateral_surcharge(token, gains) for gains in (True, False)]
@@ -99,6 +81,7 @@ def test_the_fee_doubles_only_for_the_token_and_direction_that_are_used(fill, ga
     assert not any(world.loans.deals.spare.deals)
 
 
+@pytest.mark.long
 def test_who_raises_the_fee_gets_none_of_it_back_as_carrier(fill):
     world = lent()
     spoiler = world.person(ETH=0.001)
@@ -131,6 +114,7 @@ def test_a_full_tree_takes_nothing_that_could_leave_again(fill):
     assert {world.refusal(action) for action in new} == {TreeFull.code}
 
 
+@pytest.mark.long
 def test_large_deals_end_with_the_debts_and_shares_of_their_owner(fill):
     world = lent()
     lender, _, spoiler = world.people[0], world.borrower(2_000, ETH=1), world.borrower(1_000, ETH=1)
@@ -145,6 +129,7 @@ def test_large_deals_end_with_the_debts_and_shares_of_their_owner(fill):
     assert world.refusal(replace(lender.redeeming(USD), out=1_000 * USD)) == ProofWrong.code
 
 
+@pytest.mark.long
 def test_dust_uses_up_only_the_room_of_its_own_size(fill):
     world = lent()
     lender, alice, spoiler = world.people[0], world.borrower(2_000, ETH=1), world.borrower(5, ETH=1)

@@ -84,6 +84,7 @@ def test_the_index_stops_where_a_limit_is_still_an_amount():
     assert lenders.index == INDEX_UNITS_MAX
 
 
+@pytest.mark.long
 def test_interest_ends_where_a_snapshot_could_not_hold_the_claim():
     world = lent(50_001)
     world.borrower(50_000, ETH=100)
@@ -120,6 +121,7 @@ def test_only_money_that_is_not_lent_out_is_redeemed():
     assert world.lenders.cash == 0
 
 
+@pytest.mark.long
 def test_nobody_lends_or_redeems_while_a_sale_runs_or_debts_have_no_price():
     (lender,) = (world := lent()).people
     world.borrower(2_000, ETH=1)
@@ -134,6 +136,7 @@ def test_nobody_lends_or_redeems_while_a_sale_runs_or_debts_have_no_price():
     assert world.refusal(lender.lending(10)) == LendersWait.code
 
 
+@pytest.mark.long
 def test_no_lender_leaves_between_a_crash_and_its_round_or_between_two_sales():
     (lender,) = (world := lent()).people
     world.borrower(2_000, ETH=1)

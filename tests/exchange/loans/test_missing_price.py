@@ -43,6 +43,7 @@ def calm_down(world):
         world.tick()
 
 
+@pytest.mark.long
 def test_a_position_without_the_token_loses_what_is_due_and_that_is_sold():
     world = fallen(0)
     world.bidder(ETH_TOKEN, 5_000, 0)
@@ -60,6 +61,7 @@ def test_a_token_that_never_had_a_good_price_has_the_highest_ceiling():
     assert world.loans.quotes.ceilings == {0: world.loans.terms.assets[0].price(MARK_TICKS_MAX)}
 
 
+@pytest.mark.long
 def test_dust_of_the_token_shields_no_position_and_keeps_no_sale_open():
     world = fallen(DUST / 10, 0)
     world.bidder(ETH_TOKEN, 5_000, 0)
@@ -74,6 +76,7 @@ def test_dust_of_the_token_shields_no_position_and_keeps_no_sale_open():
     assert world.lenders.reserve > 0
 
 
+@pytest.mark.long
 def test_a_sale_waits_for_more_than_a_negligible_rest():
     world = fallen(5 * DUST)
     world.bidder(ETH_TOKEN, 5_000, 0)
@@ -82,6 +85,7 @@ def test_a_sale_waits_for_more_than_a_negligible_rest():
     assert (world.loans.sale.left[1], world.loans.sale.is_on) == (0, True)
 
 
+@pytest.mark.long
 def test_a_position_loses_no_more_than_is_due_even_if_the_token_has_doubled():
     world = fallen(5 * DUST)
     world.liquidate()
@@ -90,6 +94,7 @@ def test_a_position_loses_no_more_than_is_due_even_if_the_token_has_doubled():
     assert (bitcoin * 120_000 + ether * 2_400) / COIN == pytest.approx(2_100, abs=0.01)
 
 
+@pytest.mark.long
 def test_no_round_counts_the_token_below_its_ceiling():
     world = fallen(10 * DUST)
     assert world.weak() == []
@@ -98,6 +103,7 @@ def test_no_round_counts_the_token_below_its_ceiling():
     assert refusal(world, proposal) == PricesMoved.code
 
 
+@pytest.mark.long
 def test_no_owner_keeps_pledges_that_a_ceiling_overstates_at_the_lenders_cost():
     world = fallen(50 * DUST, price=160_000)
     assert world.weak() == []
@@ -105,6 +111,7 @@ def test_no_owner_keeps_pledges_that_a_ceiling_overstates_at_the_lenders_cost():
     assert refusal(world, world.proposal(everybody(world))) == PricesMoved.code
 
 
+@pytest.mark.long
 def test_a_position_with_much_of_the_token_is_liquidated_alone_once_it_loses_all():
     world = fallen(50 * DUST, 50 * DUST, price=149_000)
     assert refusal(world, world.proposal()) == PricesMoved.code
@@ -138,6 +145,7 @@ def test_no_round_is_held_without_any_good_price():
     assert world.loans.quotes.now is None
 
 
+@pytest.mark.long
 def test_owners_borrow_and_take_out_against_the_other_token_on_the_first_day():
     world = lent()
     alice = world.borrower(ETH=1, BTC=1)
@@ -153,6 +161,7 @@ def test_owners_borrow_and_take_out_against_the_other_token_on_the_first_day():
     assert world.refusal(alice.borrowing(1, first_day)) == PricesMoved.code
 
 
+@pytest.mark.long
 def test_lenders_wait_only_if_positions_can_hold_more_than_a_negligible_amount():
     world = fallen(0, price=FIRST[ETH])
     lender, holder = world.people[0], world.person(BTC=DUST / 2)

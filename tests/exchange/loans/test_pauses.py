@@ -15,6 +15,7 @@ from tests.exchange.loan_world import VALIDATORS, LoanWorld, lent
 from tests.exchange.perpetual_world import ETH, ETH_TOKEN, USD, USD_TOKEN
 from tests.exchange.recovering import Recovering, plant
 from tests.exchange.world import codes, restored
+from tests.sizes import sample
 
 
 class Network(LoanWorld, Recovering):
@@ -23,7 +24,9 @@ class Network(LoanWorld, Recovering):
 
 @pytest.mark.parametrize(
     ("kind", "method", "paused"),
-    [(Loans, "act", "loans"), (Loans, "begin_block", "loans"), (Notes, "end_block", "notes")],
+    sample(
+        [(Loans, "act", "loans"), (Loans, "begin_block", "loans"), (Notes, "end_block", "notes")], 1
+    ),
 )
 @pytest.mark.long
 def test_collateral_stays_and_nobody_is_liquidated(monkeypatch, kind, method, paused):

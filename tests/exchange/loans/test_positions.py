@@ -52,6 +52,7 @@ def test_a_position_is_opened_pledged_borrowed_on_repaid_and_emptied_with_real_p
     world.count_with_secrets()
 
 
+@pytest.mark.long
 def test_all_pledges_cover_one_debt():
     alice = lent().borrower(ETH=1, BTC=0.05)
     alice.borrow(4_000)
@@ -99,6 +100,7 @@ def test_a_proof_survives_a_small_fall_and_no_large_one():
     world.carry(deal)
 
 
+@pytest.mark.long
 def test_a_loan_is_never_more_than_its_debt_and_never_much_less():
     world = lent()
     alice = world.borrower(1_000, ETH=1)
@@ -107,12 +109,12 @@ def test_a_loan_is_never_more_than_its_debt_and_never_much_less():
         assert world.refusal(changed(alice, loan(alice, dollars), lent=units)) == PricesMoved.code
 
 
-@pytest.mark.parametrize("shares", [300 * USD, 100 * USD + 1, USD // 2, -30 * USD])
-def test_a_debt_changes_by_standard_numbers_only(shares):
+def test_a_debt_changes_by_standard_numbers_only():
     world = lent()
     alice = world.borrower(100, ETH=1)
-    deal = alice.action(world.basis().borrow(alice.position, USD_TOKEN, shares))
-    assert world.refusal(deal) == DeedMalformed.code
+    for shares in 300 * USD, 100 * USD + 1, USD // 2, -30 * USD:
+        deal = alice.action(world.basis().borrow(alice.position, USD_TOKEN, shares))
+        assert world.refusal(deal) == DeedMalformed.code
 
 
 def test_no_more_is_lent_than_the_lenders_have():
@@ -156,6 +158,7 @@ def test_a_position_changes_once():
     assert world.refusal(second) == NoteSpent.code
 
 
+@pytest.mark.long
 def test_a_weak_position_cannot_dodge_a_round_by_a_small_change():
     world = lent()
     alice = world.borrower(2_000, ETH=1)
@@ -168,6 +171,7 @@ def test_a_weak_position_cannot_dodge_a_round_by_a_small_change():
     assert world.weak() == []
 
 
+@pytest.mark.long
 def test_without_a_good_price_owners_add_and_repay_and_take_out_only_without_debt():
     world = lent()
     alice = world.borrower(100, ETH=1)
@@ -182,6 +186,7 @@ def test_without_a_good_price_owners_add_and_repay_and_take_out_only_without_deb
     alice.pledge(ETH=-1.5)
 
 
+@pytest.mark.long
 def test_a_full_tree_still_lets_money_out_of_loans():
     world = lent()
     alice = world.borrower(1_000, ETH=1)
@@ -195,6 +200,7 @@ def test_a_full_tree_still_lets_money_out_of_loans():
         world.liquidate()
 
 
+@pytest.mark.long
 def test_a_flood_of_payments_keeps_no_owner_from_saving_a_position():
     world = lent()
     alice = world.borrower(1_000, ETH=1)

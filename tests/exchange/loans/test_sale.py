@@ -70,6 +70,7 @@ def test_nothing_is_sold_without_a_good_price():
     assert of([world.tick(said=[], ms=2_000) for _ in range(2)], PledgesBought) == []
 
 
+@pytest.mark.long
 def test_lenders_come_first_then_the_finders_in_their_order():
     world = seized(debts=(2_000, 2_000))
     world.bidder(ETH_TOKEN, 10_000, 2)
@@ -90,6 +91,7 @@ def test_what_finders_leave_is_the_reserves():
 
 
 @pytest.mark.parametrize(("reserve", "borne"), [(0, 0), (200, 200), (900, 500)])
+@pytest.mark.exhaustive
 def test_a_loss_is_the_reserves_first_and_then_that_of_all_lenders(reserve, borne):
     world = seized(150_000)
     lenders = world.lenders

@@ -78,6 +78,7 @@ def test_a_wallet_takes_neither_a_copy_of_its_position_nor_one_that_a_node_has_r
     assert (len(world.entries(Opened)), len(alice.wallet.positions())) == (2, 1)
 
 
+@pytest.mark.long
 def test_who_joins_reads_older_positions_and_who_has_left_no_new_ones():
     world = LoanWorld()
     world.begin_epoch(0, 1, 2, 3)
@@ -183,6 +184,7 @@ def test_only_validators_speak_in_the_watch():
         assert world.refusal(action) == NoWatcher.code
 
 
+@pytest.mark.long
 def test_anybody_liquidates_a_position_that_is_exposed_and_its_owner_learns_of_it():
     world = lent()
     alice, _ = world.borrower(2_000, ETH=1), world.borrower(2_000, ETH=1)

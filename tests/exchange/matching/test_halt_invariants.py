@@ -4,7 +4,7 @@ from itertools import zip_longest
 from unittest.mock import patch
 
 import pytest
-from hypothesis import given
+from hypothesis import given, settings
 from hypothesis import strategies as st
 from msgspec.structs import replace
 
@@ -17,6 +17,7 @@ from tests.exchange.matching.test_engine_invariants import ask_reference
 from tests.exchange.orders.test_trigger_invariants import FUNDS, MARKET, random_flow
 from tests.exchange.orders.test_trigger_invariants import told as told_of_orders
 from tests.exchange.world import World
+from tests.sizes import sized
 
 RULES = MarketRules(band_ppm=250_000, halt_ms=20, opening_ms=10)  # blocks are 10 ms apart
 GUARDED = replace(MARKET, rules=RULES)
@@ -78,6 +79,7 @@ def difference(flow: list[Block]) -> str:
     return ""
 
 
+@settings(max_examples=sized(5, 500))
 @given(seeds)
 @pytest.mark.long
 def test_a_market_with_a_band_does_what_the_slow_book_does(seed):

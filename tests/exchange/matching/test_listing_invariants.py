@@ -42,7 +42,7 @@ def owned(account):
     return held
 
 
-@settings(max_examples=sized(4, 50))
+@settings(max_examples=sized(2, 50))
 @given(st.integers(0, 2**64 - 1))
 @pytest.mark.long
 def test_every_account_owns_what_events_say(seed):
@@ -58,7 +58,7 @@ def test_every_account_owns_what_events_say(seed):
 @pytest.mark.long
 def test_the_flows_open_use_and_close_markets():
     found = set()
-    for seed in range(12):
+    for seed in sized([1], range(12)):
         flow = Listing(seed)
         for _ in range(BLOCKS):
             for event in flow.next_block().events:

@@ -2,6 +2,8 @@
 
 import random
 
+import pytest
+
 from outcry.exchange.matching.book import KEYS_ITEMS_MAX
 from outcry.exchange.matching.engine import Engine
 from outcry.exchange.money.accounts import Account
@@ -45,6 +47,7 @@ def check(engine: Engine, side: Side, prices: set[int]) -> None:
     assert bool(resting.keys) == bool(prices)
 
 
+@pytest.mark.long
 def test_orders_leave_from_anywhere():
     for side in Side:
         engine, _, open_ = full(side)

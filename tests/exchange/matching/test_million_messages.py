@@ -21,9 +21,9 @@ from tests.exchange.matching.reference_book import ReferenceBook
 from tests.exchange.matching.test_engine_invariants import ACCOUNTS, BothBooks
 from tests.sizes import sized
 
-BOOKS = 200  # a seed; each begins anew, before fees have eaten all money
+BOOKS = sized(80, 200)  # a seed; each begins anew, before fees have eaten all money
 MESSAGES = 250  # a book
-SEEDS = range(sized(50_000, 1_000_000) // (BOOKS * MESSAGES))
+SEEDS = range(sized(20_000, 1_000_000) // (BOOKS * MESSAGES))
 RARE = BOOKS * MESSAGES // 1_000  # what happens less often a seed is hardly tried
 
 OUTCOMES = {

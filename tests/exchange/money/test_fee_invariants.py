@@ -13,6 +13,7 @@ from outcry.exchange.types.events import FeeShared, Filled
 from outcry.exchange.types.genesis import PPM, FeeTier, Market, rates
 from tests.exchange.money.fee_world import DAY_MS, FUND, FeeWorld, make_rules
 from tests.exchange.world import BASE, FEES, NETWORK, QUOTE
+from tests.sizes import sized
 
 MARKET = Market("A-B", BASE, QUOTE, 7, 3, 1_237, 23_456)
 FEE_COLLECTOR = fee_collector_address(NETWORK)
@@ -59,7 +60,7 @@ def run(rules, brought, trades, market=MARKET):
     return world, told
 
 
-@settings(max_examples=40)
+@settings(max_examples=sized(15, 500))
 @given(rules(), st.tuples(traders, traders, traders), trades)
 def test_who_trades_with_himself_loses_half_of_the_fees_at_least(rules, brought, trades):
     """One owner has all three accounts, which name each other as they like."""
@@ -72,7 +73,7 @@ def test_who_trades_with_himself_loses_half_of_the_fees_at_least(rules, brought,
         assert 2 * lost >= fees.collected[token]
 
 
-@settings(max_examples=40)
+@settings(max_examples=sized(15, 500))
 @given(rules(), st.tuples(traders, traders, traders), trades)
 def test_everybody_gets_the_floor_of_what_he_earned(rules, brought, trades):
     world, told = run(rules, brought, trades)

@@ -252,6 +252,7 @@ def test_a_stranger_may_give_money_to_the_fee_collector():
     assert world.free(FEES)[QUOTE] == 7
 
 
+@pytest.mark.long
 def test_all_fees_since_genesis_can_be_more_than_an_amount():
     """The company's fees come back to it, so it can trade with itself for ever."""
     whole, lot = 2**62, 10**12

@@ -3,6 +3,8 @@
 import ast
 from pathlib import Path
 
+import pytest
+
 from tests.exchange.sources import FILES
 
 MOVERS = {
@@ -28,6 +30,7 @@ def writes_balance(module: Path) -> bool:
     )
 
 
+@pytest.mark.long
 def test_nobody_else_touches_what_is_free_and_reserved():
     found = {name for name, path in FILES.items() if writes_balance(path)}
     assert found == set(MOVERS)

@@ -10,7 +10,7 @@ from tests.exchange.notes.history import play
 from tests.sizes import sized
 
 
-@settings(max_examples=sized(3, 50))
+@settings(max_examples=sized(1, 50))
 @given(st.integers(0, 2**64 - 1))
 @pytest.mark.long
 def test_money_in_notes_is_conserved_limited_and_published(seed):

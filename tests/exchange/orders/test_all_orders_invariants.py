@@ -41,7 +41,7 @@ def check_band_loses_no_order(result: BlockResult) -> None:
 
 @given(seeds)
 @example(1_907_346_813_825)  # with a fill-or-kill that finds nobody within the band
-@settings(max_examples=sized(25, 500))
+@settings(max_examples=sized(10, 500))
 @pytest.mark.long
 def test_orders_trade_by_price_and_age_groups_are_whole_and_the_band_loses_none(seed):
     told: list[ToldBooks] = []

@@ -1,5 +1,6 @@
 """An order that follows the volume does not follow its owner."""
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -47,6 +48,7 @@ def test_it_does_not_follow_its_owner_nor_his_other_accounts():
 
 
 @given(st.lists(st.tuples(st.integers(0, 2), st.integers(1, 30)), max_size=12))
+@pytest.mark.long
 def test_it_trades_half_of_what_others_trade(trades):
     world, sold, others = Following(), 0, 0
     people = (world.carol, 0), (world.alice, 0), (world.alice, 1)

@@ -6,6 +6,7 @@ from itertools import cycle
 from random import Random
 from unittest.mock import patch
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from msgspec.structs import replace
@@ -105,6 +106,7 @@ def difference(flow: Flow, most: int = 1_000) -> str:
 
 
 @given(seeds, st.sampled_from([1, 2, 1_000]))
+@pytest.mark.long
 def test_no_parent_trades_too_much_and_nothing_is_left_of_one_that_ended(seed, most):
     assert difference(flow_with_parents(seed), most) == ""
 
@@ -114,6 +116,7 @@ def test_orders_that_follow_the_volume_do_not_follow_each_other():
 
 
 @given(st.integers(1, 10_000), st.integers(2, 30), st.integers(1_000, 5_000), seeds)
+@pytest.mark.long
 def test_slices_come_to_exactly_the_size_when_there_are_offers_for_all(size, slices, gap, seed):
     dice, world = Random(seed), World()
     world.run(world.bob.envelope(buy(2, size)))

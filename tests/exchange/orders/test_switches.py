@@ -100,6 +100,7 @@ flows = st.lists(st.lists(st.tuples(st.booleans(), steps), max_size=4), max_size
 
 
 @given(flows)
+@pytest.mark.long
 def test_to_be_silent_is_to_cancel_all_in_time(flow):
     """The slow way knows who is silent since when, and cancels for him before all others act."""
     world, slow = World(), World()

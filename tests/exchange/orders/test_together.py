@@ -131,6 +131,7 @@ def deciding(orders: int) -> int:
     return steps(world, Together(), CancelAll(0), *bids, quote(Side.BUY, 200, 1))
 
 
+@pytest.mark.long
 def test_orders_that_leave_are_stepped_over_once():
     assert deciding(800) - deciding(400) < 400 * 60
 

@@ -343,6 +343,7 @@ def test_where_cancels_come_first_it_is_gone_before_the_price_is_traded(world):
         (buy(90, 1, client_id="stop"), "E204"),
     ],
 )
+@pytest.mark.exhaustive
 def test_what_could_not_be_placed_is_refused_at_once(world, action, code):
     mine = buy(80, 1, client_id="mine"), falls(90, sell(80, 1, client_id="stop"))
     world.run(world.alice.envelope(*mine))

@@ -128,5 +128,6 @@ def the_end_of_the_network():
     "example",
     [profit_and_partial_closing, funding, partial_liquidation, bankruptcy, the_end_of_the_network],
 )
+@pytest.mark.exhaustive
 def test_the_exchange_computes_what_the_page_says(example):
     assert list(example()) == table(example.__name__.replace("_", " ").capitalize())

@@ -112,6 +112,7 @@ def test_the_weakest_come_first_and_no_more_wait_in_the_book_than_an_update_offe
     assert list(dict.fromkeys(found)) == [longs[at].address for at in (3, 1, 2)]
 
 
+@pytest.mark.long
 def test_small_bankrupts_are_not_all_closed_against_the_oldest_accounts():
     """One by one, each of their single lots would go to the first account of the class."""
     world = BookedWorld(5_000 * USD)

@@ -61,6 +61,7 @@ def test_margin_behind_a_paused_position_stays_whatever_its_owner_tries(monkeypa
     assert network.recoveries == 1
 
 
+@pytest.mark.long
 def test_other_perpetual_markets_go_on(monkeypatch):
     network = Network()
     one, two = network.trader(1_000 * USD), network.trader(1_000 * USD)

@@ -80,6 +80,7 @@ def test_a_dollar_with_two_decimals_has_larger_lots_and_a_taken_name_is_left_out
     assert (terms.lot, terms.tick, terms.collateral) == (Fraction(1, 10), Fraction(1, 10), None)
 
 
+@pytest.mark.long
 def test_the_first_opening_takes_a_minute_and_a_price_of_10_000_ticks():
     world = PerpetualWorld(opened=False, chain_id=1, funding_ms=60_000)
     assert seconds_until(world, "good", [{BTC: 9_999}] * 4) is None

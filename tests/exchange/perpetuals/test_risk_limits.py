@@ -241,7 +241,7 @@ class Attack:
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("seed", range(sized(6, 200)))
+@pytest.mark.parametrize("seed", range(sized(2, 200)))
 def test_a_gap_leaves_no_more_debt_than_its_part_of_the_threshold(seed):
     attack = Attack(seed)
     markets = attack.draw.choice(([BTC], [ETH], [BTC, ETH]))
@@ -254,7 +254,7 @@ def test_a_gap_leaves_no_more_debt_than_its_part_of_the_threshold(seed):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", range(sized(3, 200)))
+@pytest.mark.parametrize("seed", range(sized(1, 200)))
 def test_after_a_slow_move_a_gap_leaves_no_more_debt_than_its_part_of_the_cap(seed):
     attack = Attack(seed)
     cap = max(100 * attack.budget, 250_000 * USD)

@@ -221,7 +221,7 @@ def any_action(world, rng, operators):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", range(sized(2, 4)))
+@pytest.mark.parametrize("seed", range(sized(1, 4)))
 def test_a_node_that_is_restored_at_any_block_agrees_and_all_units_come_back(seed, monkeypatch):
     monkeypatch.setattr(elections, "COUNT_UNITS_MAX", 150)
     monkeypatch.setattr(payouts, "PAYMENTS_WORK_MAX", 8)

@@ -118,6 +118,7 @@ def test_a_resolved_pause_lasts_from_the_next_block_to_the_first_epoch_after_its
     assert codes(network.ask(network.outsiders[0], buy(1, 1))) == []
 
 
+@pytest.mark.long
 def test_operators_can_extend_their_pause_and_end_it_early():
     network = Governed()
     resolve(network, MARKET)

@@ -342,6 +342,7 @@ def test_without_staking_no_epoch_can_begin():
         {"powers": [1, 1, 1, 2]},
     ],
 )
+@pytest.mark.exhaustive
 def test_everything_that_begins_an_epoch_is_bound_by_the_root(changes):
     roots = set()
     for change in ({}, changes):

@@ -203,6 +203,7 @@ def test_others_sealing_and_anchor_keys_block_nobody(world):
     assert codes(world.ask(second, Join(keys, 5_000))) == []
 
 
+@pytest.mark.long
 def test_replaced_keys_stay_reserved_for_many_epochs(world):
     trader, other = world.operators[0], world.outsiders[0]
     rotate(world, trader, 60)

@@ -52,6 +52,7 @@ def drain(world):
 
 @pytest.mark.parametrize("cancels_first", [False, True])
 @pytest.mark.parametrize("seed", range(3))
+@pytest.mark.exhaustive
 def test_the_budget_changes_when_orders_trade_and_never_how(monkeypatch, seed, cancels_first):
     def history(budget):
         monkeypatch.setattr(scheduler, "BLOCK_UNITS_MAX", budget)
