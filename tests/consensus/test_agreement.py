@@ -159,7 +159,7 @@ def test_everybody_may_restart_at_once(seed):
     assert votes_after_timeouts(world) == []
 
 
-@pytest.mark.parametrize("seed", range(sized(3, 8)))
+@pytest.mark.parametrize("seed", range(sized(1, 8)))
 @pytest.mark.exhaustive
 def test_a_lossy_network_delays_but_never_divides(seed):
     world = World(seed=seed, delay_ms=(1, 120))

@@ -28,6 +28,7 @@ from outcry.primitives.ed25519 import verify
 from outcry.primitives.hashing import digest
 from tests.consensus.test_agreement import contradictions
 from tests.consensus.world import NETWORK, World
+from tests.sizes import sized
 
 BRISK = consensus.Timing(idle_interval_ms=25)
 TREE_ITEMS_MAX = 48  # a small bound in place of the real one
@@ -76,7 +77,9 @@ def show(world, sender, kind, payload, to):
     world._later(1, to, consensus.Received(int(kind), payload, sender))
 
 
-@pytest.mark.parametrize("order", ["everybody alike", "each another first"])
+@pytest.mark.parametrize(
+    "order", sized(["each another first"], ["everybody alike", "each another first"])
+)
 @pytest.mark.long
 def test_one_link_signed_in_two_ways_is_no_contradiction_and_halts_nothing(order):
     world = World(4, seed=1, timing=BRISK)
@@ -191,22 +194,15 @@ def run_busily(world, ms):
 
 
 @pytest.mark.long
-def test_a_leader_that_shows_itself_selectively_stalls_nobody():
+def test_a_leader_that_shows_itself_selectively_stalls_nobody_and_gets_nobody_else_passed_over():
     world = World(4, seed=1, delay_ms=(4, 5))
     shown = show_selectively(world)
-    run_busily(world, 8_000)
+    assert run_busily(world, 8_000) <= {LIAR}
     assert len(shown) > 20, "it led often"
     assert world.height() > 150
     assert all(member.replica.statistics().rounds.timed_out == 0 for member in world.members)
-    world.assert_agreement()
-
-
-@pytest.mark.long
-def test_a_leader_that_shows_itself_selectively_gets_no_honest_leader_passed_over():
-    world = World(4, seed=2, delay_ms=(4, 5))
-    show_selectively(world)
-    assert run_busily(world, 8_000) <= {LIAR}
     assert contradictions(world) == []
+    world.assert_agreement()
 
 
 # Answers to somebody who catches up
@@ -314,23 +310,23 @@ def with_checkpoint(world, epoch, of=None):
     )
 
 
-@pytest.mark.parametrize(("age", "refused"), [(1, False), (2, True), (3, True)])
 @pytest.mark.long
-def test_checkpoints_of_older_epochs_are_judged_alike_by_old_and_restarted_replicas(age, refused):
+def test_checkpoints_of_older_epochs_are_judged_alike_by_old_and_restarted_replicas():
     world = in_epoch(4)
-    block = with_checkpoint(world, 4 - age)
-    for member in world.members:
-        assert isinstance(answer_to(member.replica, block, world.now), WrongEpoch) == refused
+    for age, is_refused in (3, True), (2, True), (1, False):
+        block = with_checkpoint(world, 4 - age)
+        for member in world.members:
+            assert isinstance(answer_to(member.replica, block, world.now), WrongEpoch) == is_refused
 
 
-@pytest.mark.parametrize(("epoch", "of"), [(3, 4), (4, 3)])
 @pytest.mark.long
-def test_nobody_certifies_a_height_of_another_epoch_than_its_own(epoch, of):
+def test_nobody_certifies_a_height_of_another_epoch_than_its_own():
     """Validators of an epoch that is over could have stopped everybody in the present one."""
     world = in_epoch(4)
-    block = with_checkpoint(world, epoch, of)
-    for member in world.members:
-        assert isinstance(answer_to(member.replica, block, world.now), WrongEpoch)
+    for epoch, of in (3, 4), (4, 3):
+        block = with_checkpoint(world, epoch, of)
+        for member in world.members:
+            assert isinstance(answer_to(member.replica, block, world.now), WrongEpoch)
 
 
 @pytest.mark.long

@@ -342,6 +342,7 @@ def test_a_leader_that_proposes_twice_in_a_round_leaves_evidence_and_fills_nothi
     assert len(replica.evidence) == 1
 
 
+@pytest.mark.long
 def test_an_old_block_sent_again_and_again_delays_no_proposal():
     world = World(seed=21)
     world.run_for(2_000)

@@ -131,6 +131,7 @@ def fail_after(replica, count):
     replica._on_time = on_time
 
 
+@pytest.mark.long
 def test_a_duty_that_fails_after_a_commit_loses_no_block():
     world = World(4, seed=7, timing=BRISK, delay_ms=(3, 4))
     replica = world.members[0].replica
@@ -182,13 +183,13 @@ def goes_on_after(world, lag):
 
 
 @pytest.mark.long
-def test_a_blackout_with_storage_three_hundred_blocks_behind_is_recovered_from():
-    world = World(4, seed=7, timing=EAGER, delay_ms=(1, 2))
-    world.run_until(lambda: world.height() > 320)
-    goes_on_after(world, lag=300)
+def test_a_blackout_with_storage_far_behind_is_recovered_from():
+    world, lag = World(4, seed=7, timing=EAGER, delay_ms=(1, 2)), sized(130, 300)
+    world.run_until(lambda: world.height() > lag + 20)
+    goes_on_after(world, lag)
 
 
-@pytest.mark.parametrize("lag", [3, 12, 300])
+@pytest.mark.parametrize("lag", sized([3, 12], [3, 12, 300]))
 @pytest.mark.exhaustive
 def test_a_blackout_while_each_block_is_late_at_somebody_is_recovered_from(lag):
     """Each proposal comes late to one validator in turn, never to the next leader: nothing is
@@ -213,6 +214,7 @@ def test_a_blackout_while_each_block_is_late_at_somebody_is_recovered_from(lag):
 
 
 @pytest.mark.parametrize("behind", [False, True])
+@pytest.mark.long
 def test_a_validator_whose_journal_is_ahead_of_its_blocks_repeats_its_timeout(behind):
     """Three of four had given up a round when everybody died: all three are needed to leave it,
     also the one whose blocks end in the epoch before."""
@@ -242,7 +244,7 @@ def test_a_validator_whose_journal_is_ahead_of_its_blocks_repeats_its_timeout(be
 
 
 @pytest.mark.parametrize("count", sized([4], [4, 5]))
-@pytest.mark.parametrize("delay_ms", [(1, 8), (4, 5), (20, 40), (20, 80)])
+@pytest.mark.parametrize("delay_ms", sized([(20, 80)], [(1, 8), (4, 5), (20, 40), (20, 80)]))
 @pytest.mark.long
 def test_a_certificate_that_is_faster_than_its_block_costs_no_round(count, delay_ms):
     world = World(count, seed=5, delay_ms=delay_ms)

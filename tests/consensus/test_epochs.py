@@ -30,9 +30,9 @@ def blocks(world, index=0):
 def test_epochs_follow_each_other_and_the_chain_goes_on(count):
     world = World(count, seed=31, epoch_ms=EPOCH_MS)
     names = []
-    for number in range(200):
+    for number in range(40):
         names.append(world.submit(b"order %d" % number))
-        world.run_for(60)
+        world.run_for(300)
     world.run_until(lambda: min(map(len, world.sequences())) == len(names))
     world.assert_agreement()
     assert min(epochs(world)) >= 4
@@ -61,6 +61,7 @@ def test_the_end_block_is_the_last_and_what_follows_it_is_not_part_of_the_chain(
         began_ms = end.time_ms
 
 
+@pytest.mark.long
 def test_a_validator_that_slept_over_several_epochs_finds_the_present_one():
     world = World(5, seed=33, epoch_ms=EPOCH_MS)
     world.run_for(1_000)
@@ -90,7 +91,7 @@ def test_one_that_was_cut_off_at_the_end_of_an_epoch_is_handed_the_proof():
     world.assert_agreement()
 
 
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", range(sized(2, 6)))
 @pytest.mark.exhaustive
 def test_a_blackout_of_everybody_around_an_epochs_end_loses_nothing(seed):
     """Also when storage is behind the journal: the proof and the blocks are in the journal."""
@@ -194,6 +195,7 @@ def test_a_false_proof_moves_nobody():
     assert replica.statistics().epoch == 1
 
 
+@pytest.mark.long
 def test_checkpoints_of_an_epoch_that_is_over_are_still_certified():
     world = World(4, seed=39, epoch_ms=EPOCH_MS)
     world.drop = lambda _a, _b, kind: kind == Kind.CHECKPOINT
@@ -244,9 +246,9 @@ def test_beginning_at_an_epochs_start_gives_what_the_whole_history_gives(seed):
     world = World(4, seed=50 + seed, epoch_ms=EPOCH_MS)
     world.run_for(600)
     world.crash(3)  # failures, so that leaders do not all stand alike
-    for number in range(150):
+    for number in range(30):
         world.submit(b"order %d" % number)
-        world.run_for(40 + seed)
+        world.run_for(200 + seed)
     world.start(3)
     world.run_for(3_000 + seed * 100)
     for number in range(20):

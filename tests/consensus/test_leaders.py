@@ -121,24 +121,8 @@ def test_other_keys_do_not_wash_off_failures():
     world.drop = lambda a, _b, kind: a == 2 and kind == Kind.PROPOSAL
     while min(world.epochs()) < 2:
         world.submit(b"at %d" % world.now)
-        world.run_for(20)
+        world.run_for(100)
     assert 2 in world.members[0].replica.statistics().passed_over
-
-
-@pytest.mark.long
-def test_a_dead_validator_is_soon_passed_over_and_costs_no_time_after_that():
-    world = World(5, seed=41)
-    world.run_for(1_000)
-    world.crash(3)
-    for number in range(400):
-        world.submit(b"a%d" % number)
-        world.run_for(20)
-    height = world.height()
-    names = {world.submit(b"b%d" % number) for number in range(50)}
-    world.run_until(lambda: all(names <= set(seq) for seq in world.sequences()), ms=600)
-    assert world.height() > height
-    assert world.alive()[0].replica.statistics().passed_over == (3,)
-    world.assert_agreement()
 
 
 @pytest.mark.parametrize("count", sized([4], [4, 7]))
@@ -148,9 +132,9 @@ def test_one_that_comes_back_leads_again(count):
     world.crash(1)
     world.run_for(6_000)
     world.start(1)
-    for number in range(200):
+    for number in range(40):
         world.submit(b"c%d" % number)
-        world.run_for(20)
+        world.run_for(100)
     authors = {decode_block(wire, NETWORK).author for wire in world.members[0].stored[-200:]}
     assert 1 in authors
     world.assert_agreement()

@@ -24,7 +24,7 @@ def world():
     world = SetWorld(6, growing, seed=5, epoch_ms=EPOCH_MS)
     while min(world.epochs()) < 6:
         world.submit(b"order %d" % int(world.now))
-        world.run_for(70)
+        world.run_for(250)
     return world
 
 

@@ -79,7 +79,7 @@ def changing(keys, epoch):
     return [member_of(keys, index, 100 + (epoch + index) % 7) for index in members]
 
 
-@pytest.mark.parametrize("seed", range(sized(2, 4)))
+@pytest.mark.parametrize("seed", range(sized(1, 4)))
 @pytest.mark.long
 def test_nothing_signed_in_lost_epochs_is_contradicted_where_it_could_be_slashed(seed):
     chance = random.Random(seed)
@@ -96,6 +96,7 @@ def test_nothing_signed_in_lost_epochs_is_contradicted_where_it_could_be_slashed
     assert not any(block.evidence for block in blocks_of(world))
 
 
+@pytest.mark.long
 def test_evidence_of_the_epochs_before_a_restart_gets_into_no_block(world):
     restart = restart_jointly(world)
     for epoch in (restart.epoch, restart.begins - 1):
@@ -120,6 +121,7 @@ def test_validators_that_all_lost_their_journals_go_on_from_the_highest_stored_b
     goes_on(healthy, restart, epochs=0)
 
 
+@pytest.mark.long
 def test_a_restart_on_the_last_block_of_an_epoch_reaches_nodes_in_either_epoch():
     world = SetWorld(5, changing, seed=4, epoch_ms=EPOCH_MS)
     world.drop = lambda sender, _to, kind: (
@@ -163,7 +165,7 @@ def test_a_node_that_begins_with_the_start_of_the_new_epoch_goes_on():
 
 
 @pytest.mark.parametrize("from_epoch", [True, False])
-@pytest.mark.parametrize("after_ms", [0, 30, 600])
+@pytest.mark.parametrize("after_ms", sized([30], [0, 30, 600]))
 @pytest.mark.exhaustive
 def test_all_may_be_killed_right_after_the_restart(world, after_ms, from_epoch):
     restart = restart_jointly(world)
@@ -175,6 +177,7 @@ def test_all_may_be_killed_right_after_the_restart(world, after_ms, from_epoch):
     assert contradictions(world) == []
 
 
+@pytest.mark.long
 def test_operators_may_begin_with_different_signatures(world):
     proposed = proposal(world)
     signed = [sign(world, index, proposed) for index in ALL]
@@ -187,6 +190,7 @@ def test_operators_may_begin_with_different_signatures(world):
     assert [member.faults for member in world.members] == [[]] * 4
 
 
+@pytest.mark.long
 def test_a_node_follows_a_second_restart_on_the_first_block_of_the_first(world):
     first = restart_jointly(world, signers=[1, 2, 3])
     world.run_until(lambda: world.height() > first.height)
@@ -293,6 +297,7 @@ def test_a_signer_is_silent_until_its_epoch_even_if_no_restart_follows():
     world.assert_agreement()
 
 
+@pytest.mark.long
 def test_a_restart_is_of_no_use_once_it_was_replaced_or_has_begun(world):
     cid, height, epoch = proposal(world)
     first = [sign(world, index, (cid, height, epoch)) for index in ALL]
@@ -311,6 +316,7 @@ def test_a_restart_is_of_no_use_once_it_was_replaced_or_has_begun(world):
 # ---- what a validator signs -------------------------------------------------------------------
 
 
+@pytest.mark.long
 def test_a_block_below_the_last_rollup_block_is_refused(world):
     cid, height, epoch = proposal(world)
     signed = [sign(world, index, (cid, height, epoch)) for index in ALL]
@@ -321,6 +327,7 @@ def test_a_block_below_the_last_rollup_block_is_refused(world):
         plan_of(world, 0, height + 1).begin(signed)
 
 
+@pytest.mark.long
 def test_a_validator_signs_only_its_own_block_and_an_unused_epoch(world):
     cid, height, epoch = proposal(world)
     far = epoch + SKIPPED_AHEAD_MS_MAX // EPOCH_MS + 1
@@ -336,6 +343,7 @@ def test_a_validator_signs_only_its_own_block_and_an_unused_epoch(world):
         plan_of(world, 0).sign(SigningKey(b"s" * 32), cid, height, epoch, world.now)
 
 
+@pytest.mark.long
 def test_signing_again_gives_the_same_and_changes_no_journal_entry(world):
     proposed = proposal(world)
     first = sign(world, 0, proposed)
@@ -343,6 +351,7 @@ def test_signing_again_gives_the_same_and_changes_no_journal_entry(world):
     assert plan_of(world, 0).sign(world.keys[0], *proposed, world.now) == (first, [])
 
 
+@pytest.mark.long
 def test_wrong_signatures_of_other_operators_are_refused(world):
     proposed = proposal(world)
     good = [sign(world, index, proposed) for index in range(3)]

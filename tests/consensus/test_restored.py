@@ -35,7 +35,7 @@ def restore(world, index, copied):
     member.journal, member.stored, member.batches, member.envelopes = copied
 
 
-@pytest.mark.parametrize("seed", range(sized(3, 12)))
+@pytest.mark.parametrize("seed", sized([1, 2], range(12)))
 @pytest.mark.long
 def test_a_restored_backup_never_contradicts_what_was_signed_since(seed):
     chance = random.Random(seed)
@@ -172,7 +172,7 @@ def test_answers_of_another_epoch_are_not_counted():
     assert statistics(world).silent
 
 
-@pytest.mark.parametrize("seed", [0, 1, 5])
+@pytest.mark.parametrize("seed", sized([1], [0, 1, 5]))
 @pytest.mark.long
 def test_with_a_slow_clock_a_restored_validator_neither_contradicts_nor_accuses_itself(seed):
     world = World(4, seed=seed, epoch_ms=EPOCH_MS)

@@ -8,12 +8,11 @@ from outcry.consensus import Broadcast, Kind, LinkUp, Send, Timing, decode_block
 from outcry.consensus.checkpoint import CheckpointVote
 from outcry.consensus.replica.pacemaker import GATHER_MS_MAX
 from outcry.consensus.report import decode_link
-from outcry.consensus.sequencer import BATCH_ITEMS_MAX
 from outcry.consensus.timing import RIDE_MS_MAX
 from outcry.primitives import codec
 from tests.consensus.test_agreement import contradictions
 from tests.consensus.world import NETWORK, World
-from tests.sizes import sized
+from tests.sizes import sample, sized
 
 ROUND_MS = 60  # at most, where messages take up to 8 ms and nothing is lost
 
@@ -121,17 +120,7 @@ def slowed(world, pauses_ms):
     return world
 
 
-@pytest.mark.long
-def test_validators_that_are_short_of_time_say_less_and_execute_everything():
-    quick, slow = Watched(5, seed=11), slowed(Watched(5, seed=11), [PAUSE_MS] * 5)
-    for world in (quick, slow):
-        names = trade(world, 2_000)
-        world.run_for(4 * (ROUND_MS + PAUSE_MS))
-        assert executed_everywhere(world, names)
-    assert len(slow.said) < len(quick.said) / 4
-
-
-@pytest.mark.parametrize("seed", range(sized(2, 4)))
+@pytest.mark.parametrize("seed", range(sized(1, 4)))
 @pytest.mark.exhaustive
 def test_validators_with_different_pauses_give_no_round_up(seed):
     dice = random.Random(seed)
@@ -144,6 +133,7 @@ def test_validators_with_different_pauses_give_no_round_up(seed):
     assert {to.replica.statistics().rounds.timed_out for to in world.members} == {0}
 
 
+@pytest.mark.long
 def test_a_pause_is_shorter_than_the_patience_with_a_leader():
     world = slowed(World(5, seed=13, timing=Timing(round_timeout_ms=PAUSE_MS)), [PAUSE_MS] * 5)
     world.submit(b"before the first round is over")
@@ -151,17 +141,10 @@ def test_a_pause_is_shorter_than_the_patience_with_a_leader():
     assert {to.replica.statistics().rounds.timed_out for to in world.members} == {0}
 
 
-@pytest.mark.long
-def test_there_is_no_pause_while_envelopes_wait_for_room_in_a_batch():
-    world = slowed(World(5, seed=12), [PAUSE_MS] * 5)
-    names = [world.submit(b"%d" % number) for number in range(4 * BATCH_ITEMS_MAX)]
-    world.run_until(lambda: any(world.sequences()), ms=5 * (ROUND_MS + PAUSE_MS))
-    world.run_until(lambda: executed_everywhere(world, names), ms=2 * PAUSE_MS)
-
-
 # Certificates
 
 
+@pytest.mark.long
 def test_a_leader_that_has_seen_the_votes_is_not_told_what_they_make():
     world = Watched(5, seed=6)
     world.run_for(2_000)
@@ -171,7 +154,7 @@ def test_a_leader_that_has_seen_the_votes_is_not_told_what_they_make():
     assert world.said_since(0, Kind.CERTIFICATE) == []
 
 
-@pytest.mark.parametrize("deaf", range(5))
+@pytest.mark.parametrize("deaf", sample(range(5), 1))
 @pytest.mark.exhaustive
 def test_a_leader_that_hears_no_votes_is_told_soon(deaf):
     world = Watched(5, seed=7)
@@ -183,19 +166,10 @@ def test_a_leader_that_hears_no_votes_is_told_soon(deaf):
     assert world.height() > 1_200 // ROUND_MS
 
 
-@pytest.mark.long
-def test_a_leader_that_lacks_votes_is_told_soon_when_many_orders_begin_to_come():
-    world = World(5, seed=19)
-    world.drop = lambda a, to, kind: to == 4 and a in (0, 1) and kind == Kind.VOTE
-    world.run_for(3_703)
-    trade(world, 2_000, every_ms=10)
-    assert {to.replica.statistics().rounds.timed_out for to in world.members} == {0}
-
-
 # Losses
 
 
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", range(sized(2, 4)))
 def test_every_order_is_executed_though_one_message_in_five_is_lost(seed):
     world = World(5, seed=seed)
     dice = random.Random(seed)

@@ -151,6 +151,7 @@ def test_a_pair_that_all_honest_validators_saw_in_one_order_is_reversed_only_in_
 
 @given(histories())
 @settings(max_examples=50)
+@pytest.mark.long
 def test_a_small_batch_leaves_the_rest_in_its_place(history):
     committee, blocks = history
     sequencer, out = Sequencer(committee), []

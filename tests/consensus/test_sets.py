@@ -25,6 +25,7 @@ from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.validator_set import BadValidatorSet, SetCertificate, SetSignature
 from tests.consensus.sets import SetWorld, member_of
 from tests.consensus.world import NETWORK, World, committee_of
+from tests.sizes import sized
 
 EPOCH_MS = 3_000
 
@@ -49,7 +50,7 @@ def test_two_join_and_one_leaves_and_every_order_is_executed():
     names = []
     while min(world.epochs()) < 6:
         names.append(world.submit(b"order %d" % len(names)))
-        world.run_for(100)
+        world.run_for(400)
     world.run_until(lambda: min(map(len, world.sequences())) == len(names))
     world.assert_agreement()
     assert [m.replica.place for m in world.members] == [None, 1, 2, 3, 4, 5]
@@ -270,7 +271,7 @@ def test_a_second_set_in_one_epoch_is_refused():
 @pytest.mark.long
 def test_votes_that_come_after_their_certificate_are_carried_by_later_blocks():
     world = World(5, seed=11)
-    for number in range(100):
+    for number in range(sized(50, 100)):
         world.submit(b"order %d" % number)
         world.run_for(40)
     chain = chain_of(world)
@@ -317,6 +318,7 @@ def test_who_shows_its_votes_to_nobody_has_not_voted():
     assert all(vote.voter != 4 for block in chain for vote in block.late)
 
 
+@pytest.mark.long
 def test_a_leader_carries_no_late_vote_of_its_own():
     world = World(5, seed=14)
     for number in range(40):

@@ -37,6 +37,7 @@ def test_without_its_journal_a_validator_is_silent_until_an_epoch_begins():
     world.assert_agreement()
 
 
+@pytest.mark.long
 def test_an_epoch_that_began_before_the_process_does_not_end_the_silence():
     world = World(4, seed=62, epoch_ms=EPOCH_MS)
     world.run_for(1_000)

@@ -19,6 +19,7 @@ def script():
     return module
 
 
+@pytest.mark.long
 def test_the_tables_are_fresh(script):
     text = script.PAGE.read_text()
     assert script.page_with_tables(text) == text, "run: scripts/participation_tables.py"

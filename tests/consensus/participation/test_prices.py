@@ -89,6 +89,7 @@ def lived(*, is_priced):
     return world, chain_of(world)
 
 
+@pytest.mark.long
 def test_blocks_show_each_miss_also_to_a_witness_that_was_restored_after_each_of_them():
     world, chain = lived(is_priced=True)
     epoch = [item for item in chain if item.epoch == 1]
@@ -105,6 +106,7 @@ def test_blocks_show_each_miss_also_to_a_witness_that_was_restored_after_each_of
     assert [len(witness.misses(place)["oracle"]) for place in MEMBERS] == [0, 0, 0, 2, 2]
 
 
+@pytest.mark.long
 def test_an_epoch_without_prices_is_measured_as_before():
     world, chain = lived(is_priced=False)
     witness, found = witnessed(world, chain)

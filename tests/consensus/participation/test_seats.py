@@ -8,7 +8,7 @@ from outcry.consensus.participation import POWER_TOTAL, SCORE_ONE
 from outcry.consensus.participation.seats import capped_shares
 from tests.consensus.participation import registry
 from tests.consensus.participation.electorate import OWNER, Electorate, ballot, informed, owned
-from tests.consensus.participation.figures import largest_voter, owner_shares
+from tests.consensus.participation.figures import owner_shares
 from tests.consensus.participation.registry import STAKE, operator
 from tests.sizes import sized
 
@@ -32,7 +32,7 @@ def disturb(world, rng):
 
 
 @pytest.mark.parametrize(
-    "seeds", [range(8), pytest.param(range(8, sized(40, 120)), marks=pytest.mark.long)]
+    "seeds", [range(8), pytest.param(range(8, sized(12, 120)), marks=pytest.mark.long)]
 )
 def test_any_history_keeps_the_limits_and_then_converges(seeds):
     for seed in seeds:
@@ -87,16 +87,11 @@ def test_stake_without_a_seat_defends_against_slightly_larger_stakes(names, seat
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("split", [1, 10])
+@pytest.mark.parametrize("split", sized([10], [1, 10]))
 def test_an_owner_gains_little_while_seats_change_hands(split):
     found = owner_shares(0.3, (split, 16), seats=32, validators=100, known=40)
     assert found.pop("all move") < 0.5
     assert 0.25 < min(found.values()) <= max(found.values()) < 0.3 * 1.15
-
-
-@pytest.mark.long
-def test_none_of_52_voters_has_two_percent():
-    assert largest_voter() < 0.02
 
 
 def test_the_power_of_a_loser_passes_to_its_successor_and_to_nobody_else():

@@ -7,6 +7,7 @@ import pytest
 from outcry.consensus.participation.takeover import cheapest_third
 from tests.consensus.participation.electorate import OWNER, Electorate, ballot, informed
 from tests.consensus.participation.registry import RULES
+from tests.sizes import sample
 
 HABITS = {
     "one founder": {0: ballot([0])},
@@ -19,7 +20,7 @@ HABITS = {
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("habit", HABITS)
+@pytest.mark.parametrize("habit", sample(HABITS, 2))
 def test_the_estimate_buys_a_third_and_no_split_of_less_does(habit):
     settled = Electorate(min(16, len(HABITS[habit])), 16, HABITS[habit])
     settled.settle()

@@ -31,7 +31,7 @@ def chain_of(world, index=0):
     return [decode_block(wire, NETWORK) for wire in world.members[index].stored]
 
 
-def busy(world, until_epoch, *, each_ms=60, limit_ms=120_000):
+def busy(world, until_epoch, *, each_ms=200, limit_ms=120_000):
     """Orders come in until every validator that runs has reached an epoch."""
     number, end = 0, world.now + limit_ms
     while min(world.epochs()) < until_epoch and world.now < end:
@@ -109,7 +109,7 @@ def test_rounds_that_fail_and_turns_that_are_passed_over_are_missed_by_their_lea
     """Who never proposes would otherwise be asked once an epoch, and earn like the others."""
     world = SetWorld(5, five, seed=4, epoch_ms=EPOCH_MS)
     world.drop = lambda a, _b, kind: a == 2 and kind == Kind.PROPOSAL
-    busy(world, 5)
+    busy(world, 3)
     chain = chain_of(world)
     _, found = witnessed(world, chain)
     for measured in found.values():

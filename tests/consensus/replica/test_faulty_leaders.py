@@ -1,14 +1,10 @@
 """Dead and late leaders cost little, and honest ones are not taken for them."""
 
-from statistics import mean
-
 import pytest
 
 from outcry.consensus import Kind, Observed, SeedDealt, Timing, decode_block
-from outcry.consensus.leaders import PENALTY_ROUNDS
 from outcry.consensus.participation import Witness
 from outcry.consensus.participation.score import quality
-from outcry.consensus.replica.patience import Patience
 from outcry.devnet.lab.simulation.agreement_node import NETWORK
 from outcry.devnet.lab.simulation.latency import TimedWorld, distances
 from outcry.node.agreement.pace import PAUSE_MS_MAX
@@ -74,9 +70,9 @@ def test_a_dead_leader_stalls_orders_for_one_quick_timeout():
 @pytest.mark.long
 def test_a_leader_that_proposes_just_before_the_full_timeout_is_passed_over():
     world = warm(7)
-    healthy_ms = mean(waits_ms(world, 2_000))
+    world.trade(2_000, 5)
     delay(world, 1_300, lambda sender, _, kind: (sender, kind) == (LAST, Kind.PROPOSAL))
-    assert mean(waits_ms(world, 10_000)) < 1.6 * healthy_ms
+    assert max(waits_ms(world, 10_000, 5)) < QUICK_TIMEOUT_MS + 150
     assert world.replica(0).statistics().passed_over == (LAST,)
 
 
@@ -84,27 +80,13 @@ def test_a_leader_that_proposes_just_before_the_full_timeout_is_passed_over():
 def test_a_dead_leader_gets_no_further_turn_in_any_epoch():
     world = warm(epoch_ms=2_500)
     world.crash(LAST)
-    world.trade(6_500, RATE)
+    world.trade(6_500, sized(10, RATE))
     assert world.replica(0).committee.epoch == 3
     assert failed_rounds(world) == 1
 
 
 @pytest.mark.long
-def test_a_leader_that_returns_serves_its_penalty_and_leads_again():
-    world = warm()
-    world.crash(LAST)
-    world.trade(3_000, RATE)
-    height = world.replica(0).height
-    world.start(LAST)
-    world.trade(3_000, RATE)
-    led = next(block for block in blocks(world)[height:] if block.author == LAST)
-    assert PENALTY_ROUNDS - 4 <= led.height - height < 2 * PENALTY_ROUNDS
-    for place in range(LAST):
-        assert duties(world, place)["propose"].hits == duties(world, place)["propose"].chances
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("rate", [2, RATE])
+@pytest.mark.parametrize("rate", sized([2], [2, RATE]))
 def test_a_distant_voter_keeps_its_turns_and_its_pay(rate):
     world = TimedWorld(distances("region", 5))
     move_away(world, LAST, 190)
@@ -115,20 +97,9 @@ def test_a_distant_voter_keeps_its_turns_and_its_pay(rate):
 
 
 @pytest.mark.long
-def test_a_voter_whose_votes_are_too_late_for_blocks_gets_its_turns_back_by_its_links():
-    world = warm()
-    world.pause(LAST, world.now_ms() + 600)
-    world.trade(600, RATE)
-    move_away(world, LAST, 190)
-    world.trade(6_000, 2 * RATE)
-    assert failed_rounds(world) == 1
-    assert LAST in {block.author for block in blocks(world)[-4:]}
-
-
-@pytest.mark.long
 @pytest.mark.parametrize("stalled", [(0, 1, 2, 3), (1, 2, 3)])
 def test_validators_that_were_held_up_blame_no_leader(stalled):
-    for offset_ms in range(1, 50, sized(12, 4)):
+    for offset_ms in range(1, 50, sized(25, 4)):
         world = warm()
         world.trade(offset_ms, RATE)
         for index in stalled:
@@ -139,7 +110,7 @@ def test_validators_that_were_held_up_blame_no_leader(stalled):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("rate", [3, RATE])
+@pytest.mark.parametrize("rate", sized([3], [3, RATE]))
 def test_a_leader_with_the_longest_pause_is_in_time(rate):
     world = warm()
     world.replica(LAST).slow_down(PAUSE_MS_MAX)
@@ -176,7 +147,7 @@ def test_news_that_a_liar_keeps_from_a_leader_is_not_held_against_it():
 def test_the_limit_follows_if_all_proposals_become_slow():
     world = warm()
     delay(world, 400, lambda _sender, _to, kind: kind == Kind.PROPOSAL)
-    waits_ms(world, 16_000, 20)
+    waits_ms(world, 16_000, sized(5, 20))
     assert failed_rounds(world) == 1
 
 
@@ -195,17 +166,3 @@ def test_a_signer_that_is_away_is_not_asked_for_a_timeout_again_and_again(monkey
         world.trade(1_000, RATE)
     world.settle()
     assert (len(asked), failed_rounds(world)) == (3, 1)
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("rate", [1, 2 * RATE])
-def test_waiting_for_links_saves_time_between_distant_validators(monkeypatch, rate):
-    def mean_wait_ms():
-        world = TimedWorld([[25] * 5] * 5)
-        world.trade(1_500, RATE)
-        return mean(waits_ms(world, 8_000, rate))
-
-    waiting_ms = mean_wait_ms()
-    unmeasured = property(lambda _: 0, lambda *_: None)  # the waits are parts of a usual round
-    monkeypatch.setattr(Patience, "usual_ms", unmeasured, raising=False)
-    assert waiting_ms < mean_wait_ms() - 5

@@ -11,6 +11,7 @@ from outcry.consensus.replica.pairs import Pairs
 from outcry.consensus.timing import BLOCK_INTERVAL_MS
 from tests.consensus.test_sending import Watched, executed_everywhere, slowed, trade
 from tests.consensus.world import NETWORK
+from tests.sizes import sized
 
 
 def network(delay_ms=(2, 3), **words):
@@ -76,7 +77,7 @@ def test_under_load_an_envelope_waits_for_one_gap_at_most():
     assert executed_everywhere(world, names[: -(2 * BLOCK_INTERVAL_MS + 20) // 5])
 
 
-@pytest.mark.parametrize("delay_ms", [(0, 1), (1, 8), (8, 13), (0, 25)])
+@pytest.mark.parametrize("delay_ms", sized([(0, 1), (0, 25)], [(0, 1), (1, 8), (8, 13), (0, 25)]))
 @pytest.mark.exhaustive
 def test_any_number_of_blocks_keeps_the_interval_but_for_one_pair(delay_ms):
     world = network(delay_ms=delay_ms)
@@ -103,7 +104,9 @@ def test_slow_rounds_leave_no_gap(round_ms, has_gap):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("pauses_ms", [(0, 0, 0, 0), (0, 0, 0, 200), (0, 30, 200, 200)])
+@pytest.mark.parametrize(
+    "pauses_ms", sized([(0, 30, 200, 200)], [(0, 0, 0, 0), (0, 0, 0, 200), (0, 30, 200, 200)])
+)
 @pytest.mark.parametrize("has_news", [True, False])
 def test_no_validator_misses_a_duty_whatever_its_pause(pauses_ms, has_news):
     """No certificate overtakes its block here: that would cost a vote."""

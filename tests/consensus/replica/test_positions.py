@@ -119,6 +119,6 @@ def test_whole_validators_resume_from_positions_after_crashes_and_power_cuts(mon
         begin_within(replica, position, *history)
 
     monkeypatch.setattr(consensus.Replica, "begin_within", counting)
-    for seed in range(sized(3, 100)):
+    for seed in range(sized(1, 100)):
         assert simulation.World(simulation.generate(seed, "full")).run().violation is None, seed
     assert resumed

@@ -6,6 +6,7 @@ import pytest
 
 from outcry.consensus.checkpoint_schedule import CheckpointSchedule
 from outcry.devnet.lab.simulation.latency import TimedWorld, distances
+from tests.sizes import sized
 
 PROMPT_MS = 250
 CHECKPOINTS_PER_SECOND_MAX = 8
@@ -37,7 +38,7 @@ def test_the_last_block_of_a_burst_is_signed_by_all():
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("rate", [1, 5, 20, 200])
+@pytest.mark.parametrize("rate", sized([1, 20], [1, 5, 20, 200]))
 def test_checkpoints_are_prompt_and_few_at_any_rate(rate):
     world = network()
     orders = world.trade(6_000, rate)
@@ -47,7 +48,7 @@ def test_checkpoints_are_prompt_and_few_at_any_rate(rate):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("pause_ms", [0, 10])
+@pytest.mark.parametrize("pause_ms", sized([10], [0, 10]))
 def test_under_load_one_block_is_signed_between_two_regular_ones(pause_ms):
     world = network()
     for index in range(4):

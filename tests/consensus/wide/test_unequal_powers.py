@@ -20,6 +20,7 @@ from outcry.primitives.validator_set import Member, ValidatorSet
 from tests.consensus.participation.test_prices import block
 from tests.consensus.world import NETWORK, SET_SEED
 from tests.primitives.sealing.world import CONTEXT, boxes, make_group
+from tests.sizes import sized
 
 POWERS = (1_000,) * 47 + (190_600,) * 5
 TINY, LARGE = range(47), range(47, 52)
@@ -113,8 +114,12 @@ def test_the_smallest_voters_open_a_seal_with_five_twelfths_of_the_power(powers)
 @pytest.mark.long
 @pytest.mark.parametrize(
     ("powers", "dead"),
-    [((1,) * 64, ()), (POWERS, TINY[1:]), ((1, 300_000, 233_333, 233_333, 233_333), (1,))],
-    ids=["64 voters", "most are dead", "over a quarter is dead"],
+    [
+        ((1,) * sized(33, 64), ()),
+        (POWERS, TINY[1:]),
+        ((1, 300_000, 233_333, 233_333, 233_333), (1,)),
+    ],
+    ids=["over 32 voters", "most are dead", "over a quarter is dead"],
 )
 def test_orders_become_final_and_get_a_checkpoint(powers, dead):
     world = TimedWorld(distances("region", len(powers)), powers=powers)
