@@ -45,6 +45,7 @@ async def test_who_was_named_for_good_is_dialled_whatever_the_set_says(make_conf
         await until(lambda: second.statistics().peers_connected == 1)
 
 
+@pytest.mark.long
 async def test_validators_that_rotate_their_keys_do_not_fill_the_table(make_config):
     network = Network(make_config(0, validators=1))  # it does not run, so it dials nothing
     for number in range(2 * targets.DIALLED_PEERS_MAX):

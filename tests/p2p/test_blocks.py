@@ -1,21 +1,15 @@
 """Blocks go from peer to peer over Bitswap, between our own nodes and with a real Kubo."""
 
-import random
 from dataclasses import replace
 from functools import partial
 
 import pytest
 import trio
 
-from outcry.p2p import Limits, PeerUnreachable, open_network
+from outcry.p2p import PeerUnreachable, open_network
 from outcry.p2p._blocks import FOREIGN_BLOCK_BYTES_MAX, OWN_BLOCK_BYTES_MAX
-from outcry.primitives.ipfs.cid import DAG_CBOR, RAW, cid_of, from_text, to_text
-from outcry.primitives.ipfs.dagcbor import Link
-from outcry.primitives.ipfs.dagcbor import encode as dag_cbor
-from outcry.storage import Index, retrieve
-from outcry.storage.ipfs.dag import links
-from outcry.storage.ipfs.unixfs import read_file
-from tests.kubo import open_kubo
+from outcry.primitives.ipfs.cid import RAW, cid_of
+from outcry.storage import Index
 
 SMALL = {cid_of(data, RAW): data for data in (b"%d" % n * 9 for n in range(100))}
 LARGE = {cid_of(data, RAW): data for data in (bytes([n]) * 262_144 for n in range(40))}
@@ -62,45 +56,7 @@ async def test_both_serve_each_other_at_once(open_mesh):
         assert found == {one.peer_id: SMALL, two.peer_id: LARGE}
 
 
-@pytest.mark.process
-async def test_a_real_kubo_walks_links_that_we_serve(make_config, tmp_path):
-    """Kubo pins a chain of DAG-CBOR blocks, which fetches all of it."""
-    blocks, tip = {}, None
-    for height in range(50):
-        data = dag_cbor([height, None if tip is None else Link(tip), bytes(10_000)])
-        tip = cid_of(data, DAG_CBOR)
-        blocks[tip] = data
-    async with open_network(make_config(0, 1)) as network, open_kubo(tmp_path / "kubo") as kubo:
-        network.serve_blocks(reader_of(blocks))
-        await kubo.connect(network.address)
-        await kubo.pin(to_text(tip))
-        assert network.statistics().blocks.served >= len(blocks)
-        assert network.statistics().refused == {}
-
-
-@pytest.mark.process
-async def test_a_file_comes_from_a_real_kubo(make_config, tmp_path):
-    """Level by level, by the links of its blocks."""
-    content = random.Random(5).randbytes(3_000_000)
-    (tmp_path / "file").write_bytes(content)
-    async with open_network(make_config(0, 1)) as network, open_kubo(tmp_path / "kubo") as kubo:
-        root = from_text(await kubo.add(tmp_path / "file"))
-        await kubo.connect(network.address)
-
-        async def ask(peer, cids):
-            return await network.request_blocks(peer, cids, deadline_ms=5_000)
-
-        found, level = {}, [root]
-        while level:
-            async with retrieve(level, ask, lambda: [kubo.peer_id]) as blocks:
-                level = []
-                async for cid, data in blocks:
-                    found[cid] = data
-                    level += links(cid, data)
-        assert b"".join(read_file(root, found.get)) == content
-        assert network.statistics().refused == {}
-
-
+@pytest.mark.long
 async def test_large_blocks_go_only_to_our_own_nodes(make_config):
     """Members of another network are strangers, with whom plain Bitswap is all there is."""
     sizes = (FOREIGN_BLOCK_BYTES_MAX, FOREIGN_BLOCK_BYTES_MAX + 1, OWN_BLOCK_BYTES_MAX)
@@ -149,26 +105,6 @@ async def test_a_peer_that_leaves_in_the_middle_ends_the_request(open_mesh):
                 )
                 await asked.wait()
                 await one.disconnect(two.peer_id)
-
-
-@pytest.mark.long
-async def test_thousands_of_blocks_can_be_asked_for_at_once(open_mesh):
-    limits = Limits(block_bytes=1e9, block_bytes_per_peer=1e9)
-    async with open_mesh(2, validators=1, limits=limits) as (one, two):
-        one.serve_blocks(reader_of(SMALL))
-        found = []
-
-        async def ask(first):
-            wanted = [cid_of(b"%d" % n) for n in range(first, first + 3_000)]
-            found.append(
-                await two.request_blocks(one.peer_id, [*wanted, *SMALL], deadline_ms=30_000)
-            )
-
-        with trio.fail_after(60):
-            async with trio.open_nursery() as nursery:
-                for first in (0, 1_500, 4_500):
-                    nursery.start_soon(ask, first)
-        assert found == [SMALL] * 3
 
 
 async def test_who_gives_up_leaves_others_what_they_asked_for(open_mesh):

@@ -73,6 +73,7 @@ def no_second_try(monkeypatch):
     return lambda: monkeypatch.setattr(BackOff, "next_s", lambda _self: NEVER_S)
 
 
+@pytest.mark.long
 async def test_peers_that_join_the_set_get_links_and_events(open_mesh):
     async with open_mesh(4, validators=2) as networks:
         assert networks[2].validator is None

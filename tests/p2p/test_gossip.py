@@ -12,6 +12,7 @@ from outcry.p2p import GOSSIP_BYTES_MAX, Limits, _budget, _gossip, open_network,
 from outcry.p2p.faults import MessageTooLarge, NameTaken
 from outcry.primitives.codec import Malformed
 from tests.p2p.hearing import hear
+from tests.sizes import sized
 from tests.waiting import until
 
 TOPIC = "chat/BTC"
@@ -79,7 +80,7 @@ async def test_a_payload_published_twice_and_by_two_is_delivered_once(
 async def test_many_payloads_reach_everybody(open_mesh, subscribe_all):
     async with open_mesh(4) as networks:
         channels = await subscribe_all(networks)
-        payloads = {b"payload %d" % number for number in range(300)}
+        payloads = {b"payload %d" % number for number in range(sized(100, 300))}
         for payload in sorted(payloads):
             await networks[3].publish(TOPIC, payload)
             await trio.sleep(0.001)
@@ -182,6 +183,7 @@ async def test_of_one_peer_the_next_message_waits_while_the_last_is_looked_at(op
         await until(lambda: len(looked_at) == 6)
 
 
+@pytest.mark.long
 async def test_of_a_linked_topic_a_validator_gossips_to_others_only(
     open_mesh, subscribe_all, drain
 ):
@@ -245,7 +247,7 @@ async def test_what_is_too_large_or_taken_is_refused_at_home(make_config):
 
 @pytest.mark.long
 async def test_a_subscription_while_a_peer_joins_is_heard_of(make_config):
-    for pause_ms in range(0, 60, 4):
+    for pause_ms in range(0, 60, sized(12, 4)):
         first = make_config(0, validators=1)
         async with open_network(first) as stays:
             second = make_config(1, validators=1, bootstrap=[stays.address])
@@ -344,6 +346,7 @@ HOSTILE_MESSAGES = {
 
 
 @pytest.mark.parametrize(("changes", "code"), HOSTILE_MESSAGES.values(), ids=HOSTILE_MESSAGES)
+@pytest.mark.exhaustive
 async def test_hostile_messages_are_dropped_and_the_stream_goes_on(
     make_config, stock_host, make_seed, drain, changes, code
 ):

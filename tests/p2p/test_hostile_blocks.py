@@ -108,6 +108,7 @@ async def test_a_silent_peer_costs_the_deadline(make_config, stock_host, make_se
     ],
     ids=["length", "size", "text", "noise", "no name", "long name", "fields", "wants", "unwanted"],
 )
+@pytest.mark.exhaustive
 async def test_a_frame_against_the_rules_ends_its_stream(
     make_config, stock_host, make_seed, frame, code
 ):

@@ -41,6 +41,7 @@ def connection_with(data, packet):
 
 
 @pytest.mark.parametrize(("frame", "packet"), [(7, 60_000), (1_000, 1), (3_000, 4_000), (500, 511)])
+@pytest.mark.exhaustive
 async def test_frames_arrive_whatever_packets_they_come_in(
     make_config, stock_host, make_seed, collect, frame, packet
 ):

@@ -75,6 +75,7 @@ async def cancel_at_each_step(act):
             return
 
 
+@pytest.mark.long
 async def test_a_request_that_is_cancelled_at_any_step_leaves_nothing_behind(open_mesh):
     async with open_pair(open_mesh) as (first, second):
         slots = muxer_of(first).stream_backlog_semaphore

@@ -84,6 +84,7 @@ def connect_twice(make_config, stock_host, make_seed):
 
 @pytest.mark.parametrize(("fail", "code"), [(open_link, "E507"), (stall, "E510")])
 @pytest.mark.parametrize("is_alive", [False, True], ids=["dead", "alive"])
+@pytest.mark.long
 async def test_only_a_dead_connection_is_closed_after_one_that_failed(
     connect_twice, fail, code, is_alive
 ):

@@ -64,6 +64,7 @@ def flat(value):
 
 
 @pytest.mark.parametrize("name", VALID)
+@pytest.mark.exhaustive
 def test_a_valid_case_is_read_as_another_decoder_reads_it(name):
     data = bytes.fromhex(VALID[name])
     assert flat(decode(data)) == by_another_decoder(data)

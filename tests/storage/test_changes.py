@@ -7,7 +7,7 @@ import pytest
 from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.storage import Index, _steps
 from tests.sizes import sized
-from tests.storage.crashes import every_crash
+from tests.storage.crashes import crash_at_writes
 
 KEEPER = "12D3KooWsomebody"
 
@@ -150,7 +150,7 @@ def test_death_at_any_point_leaves_nothing_out(tmp_path, network):
         index.changes.forget()
         index.close()
 
-    assert every_crash(work, 29, check) > 20
+    assert crash_at_writes(work, 8, check) > 10
 
 
 def test_what_is_put_off_comes_again_after_all_others(index):

@@ -34,12 +34,13 @@ from outcry.storage.faults import (
     StorageUnusable,
 )
 from tests.postgresql import on_both
+from tests.sizes import sized
 from tests.storage.chain_writer import rollup_of
 
 ROOT = Path(__file__).resolve().parents[2]
 WRITER = Path(__file__).with_name("chain_writer.py")
 ROWS_MAX = QUERY_ROWS_MAX
-KILLS = 6
+KILLS = sized(2, 6)
 
 
 def assert_whole(index: Index, record: ChainRecord) -> None:
@@ -411,6 +412,7 @@ def test_a_damaged_page_is_found_by_the_check(tmp_path, network, record_of):
     index.close()
 
 
+@pytest.mark.long
 def test_a_full_disk_is_said_and_leaves_whole_blocks(tmp_path, network, record_of):
     index = Index.open(tmp_path / "i.db", network, bytes_max=600_000)
     height = 0

@@ -11,6 +11,7 @@ from outcry.storage._database import ReaderPool
 from outcry.storage.faults import IndexDamaged, QueriesBusy, QueryTooSlow
 
 
+@pytest.mark.long
 def test_readers_see_whole_blocks_while_one_thread_writes(index, record_of):
     index.record_block(record_of(0))
     done = threading.Event()

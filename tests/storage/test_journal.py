@@ -26,10 +26,11 @@ from outcry.storage.journal import (
     VALUE_BYTES_MAX,
     WRITE_ENTRIES_MAX,
 )
+from tests.sizes import sized
 
 ROOT = Path(__file__).resolve().parents[2]
 OWNER, NETWORK = b"o" * 32, b"n" * 32
-KILLS = 5
+KILLS = sized(2, 5)
 
 CHILD = """
 import sys

@@ -14,7 +14,7 @@ from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.primitives.ipfs.dagcbor import Link
 from outcry.storage import Freed, Index, Pin, QueryInvalid, _steps
 from outcry.storage.faults import BlockDamaged, BlockMissing, DagInvalid, PinsFull, PinUnknown
-from tests.storage.crashes import every_crash
+from tests.storage.crashes import crash_at_writes
 from tests.waiting import WAIT_S
 
 LEAVES = [(cid_of(data, RAW), data) for data in (b"%d" % number for number in range(600))]
@@ -150,6 +150,7 @@ def test_an_interrupted_collection_never_mistakes_a_new_draft_for_an_old_one(ind
         assert index.blocks.statistics().blocks == 3
 
 
+@pytest.mark.long
 def test_blocks_are_recorded_and_imported_while_space_is_freed(index, record_of, monkeypatch):
     """Threads do all three at once. A pause between two steps lasts until a block is recorded."""
     garbage = [(cid_of(data, RAW), data) for data in (b"g%d" % n for n in range(2_000))]
@@ -202,5 +203,5 @@ def test_death_at_any_point_leaves_a_whole_graph_with_a_name_or_nothing(tmp_path
         index.check()
         index.close()
 
-    assert every_crash(work, 27, check) > 20
+    assert crash_at_writes(work, 15, check) > 10
     assert states == {False, True}

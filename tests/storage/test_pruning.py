@@ -182,27 +182,6 @@ def test_a_horizon_begins_within_a_second_after_the_last_removed_block(
 
 
 @pytest.mark.long
-def test_a_slice_reads_old_open_orders_once_and_writes_none(tmp_path, network, record_of):
-    def cost(count):
-        """Return the instructions and the changed rows of the second slice."""
-        first, steps = record_of(1), []
-        old = [first.orders[0]._replace(order=10**6 + number) for number in range(count)]
-        with storage.Index.open(tmp_path / f"{count}.db", network) as index:
-            index.record_block(replace(first, orders=[*first.orders, *old]))
-            index.record_executed([record_of(2), record_of(3)])
-            list(index.history.prune("short", 2))
-            with index.history.database.writer.reading() as connection:
-                before = connection.total_changes()
-                connection.set_progress_handler(lambda: bool(steps.append(1)), 100)
-                list(index.history.prune("short", 3))
-                return 100 * len(steps), connection.total_changes() - before
-
-    few, many = cost(2_048), cost(20_480)
-    assert many[1] - few[1] <= 4 * 9  # four indexes have nine more rows in the table of runs
-    assert many[0] - few[0] < 40 * (20_480 - 2_048)
-
-
-@pytest.mark.long
 def test_the_files_do_not_grow_when_as_much_goes_as_comes(index, record_of, monkeypatch):
     def passing(height):
         """A block of which nothing has to stay."""

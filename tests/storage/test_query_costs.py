@@ -193,6 +193,7 @@ def steps_at(age, folder):
         return steps_of_cases(index, medium)
 
 
+@pytest.mark.long
 def test_no_query_takes_more_steps_at_ten_times_the_age(tmp_path, monkeypatch):
     monkeypatch.setattr(_order_queries, "QUERY_ROWS_MAX", AGE // 2)  # for `recent_orders`
     monkeypatch.setattr(recent, "RECENT_ROWS_MAX", 0)

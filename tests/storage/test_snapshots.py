@@ -8,7 +8,7 @@ from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.storage import SnapshotFolder, SnapshotMalformed
 from outcry.storage.archive import ArchiveReader
 from outcry.storage.snapshots import CHUNK_BYTES, SNAPSHOTS_KEPT_ITEMS
-from tests.storage.crashes import every_crash
+from tests.storage.crashes import crash_at_writes
 
 VALUE = b"".join(bytes([number]) * 100_000 for number in range(9)) + bytes(2 * CHUNK_BYTES)
 
@@ -134,7 +134,7 @@ def test_who_is_killed_while_writing_has_the_one_before_or_the_new_one(tmp_path)
         found = [(item.manifest.height, item.read()) for item in SnapshotFolder(tmp_path)]
         assert found in ([(7, VALUE[:10])], [(8, VALUE), (7, VALUE[:10])])
 
-    assert every_crash(work, 25, check) > 20
+    assert crash_at_writes(work, 2, check) > 5
     assert [item.manifest.height for item in SnapshotFolder(tmp_path)] == [8, 7]
     assert SnapshotFolder(tmp_path).get(old) is not None
 

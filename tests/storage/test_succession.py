@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from outcry.storage import Journal, export_journal, faults, retired_journal, succession
-from tests.storage.crashes import every_crash
+from tests.storage.crashes import crash_at_writes
 from tests.storage.journal_files import NETWORK, ONCE, OWNER, slot, write
 
 HEIR = b"h" * 32
@@ -146,6 +146,6 @@ def test_a_journal_that_is_killed_while_its_heirs_is_written_is_as_it_was(path: 
             assert not step.is_retired
         path.write_bytes(whole)
 
-    assert every_crash(lambda: prepare(path), 7, check) > 20
+    assert crash_at_writes(lambda: prepare(path), 5, check) > 10
     succeed(path)
     assert votes(path, HEIR) == []

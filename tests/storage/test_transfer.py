@@ -446,6 +446,7 @@ def test_export_and_import_are_the_identity(
 
 @settings(max_examples=25)
 @given(shared=STEPS, here=STEPS, there=STEPS)
+@pytest.mark.long
 def test_a_closed_slot_never_opens(
     tmp_path_factory: pytest.TempPathFactory,
     shared: list[tuple[str, str, int]],

@@ -50,7 +50,6 @@ def test_a_revoked_key_is_out_at_once_and_sees_no_room(world):
     assert alice.device.groups[0].room not in stolen.device.rooms
 
 
-@pytest.mark.long
 def test_a_backup_brings_the_history_to_another_device_which_goes_on(world):
     alice, bob = world.phone("alice"), world.phone("bob")
     group = alice.found()
@@ -74,7 +73,6 @@ def test_a_backup_brings_the_history_to_another_device_which_goes_on(world):
     assert another.texts() == alice.texts() == ["one", "two", "three", "four"]
 
 
-@pytest.mark.long
 def test_a_backup_adds_the_history_to_a_device_that_is_there_already(world):
     alice, bob, carol = world.phone("alice"), world.phone("bob"), world.phone("carol")
     group = alice.found()

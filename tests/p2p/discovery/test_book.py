@@ -65,6 +65,7 @@ def test_stale_records_and_those_of_strangers_change_nothing(book):
     assert book.encode() == before
 
 
+@pytest.mark.long
 def test_endless_records_of_a_validator_are_taken_at_a_bounded_rate(book):
     taken = sum(book.add(record(2, number), now_s=number / 10) for number in range(1_050))
     assert taken == books.UPDATES_AT_ONCE + 100 // books.UPDATE_INTERVAL_S

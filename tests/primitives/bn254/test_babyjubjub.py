@@ -20,6 +20,7 @@ from outcry.privacy.circuit.builder import Circuit
 from outcry.privacy.circuit.witness import solve
 from tests.primitives.bn254.circomlib import MULTIPLES_OF_P, P_PLUS_Q, P, Q
 from tests.primitives.bn254.signatures import GENERATOR, invalid, signed, unreduced, valid
+from tests.sizes import sized
 
 
 def test_sums_and_multiples_are_circomlibs():
@@ -55,7 +56,7 @@ def test_the_circuit_agrees_with_verify():
     circuit = Circuit(2)
     check_signature(*circuit.inputs)
     compiled = circuit.compile()
-    ordinary = {n: (n, JubjubKey(to_word(n)).sign(n)) for n in range(100)}
+    ordinary = {n: (n, JubjubKey(to_word(n)).sign(n)) for n in range(sized(5, 100))}
     for name, (message, signature) in (valid() | invalid() | ordinary).items():
         _, broken = solve(compiled, [1, message], signature_secrets(message, signature))
         assert verify(message, signature) == (not broken), name

@@ -49,6 +49,7 @@ def test_the_published_vectors_of_the_precompiles_are_met():
 
 
 @both
+@pytest.mark.long
 def test_every_way_to_multiply_gives_what_py_ecc_does(group):
     scalars = [*EDGES, Random(1).randrange(ORDER)]
     expected = b"".join(by_peer(group, scalar) for scalar in scalars)

@@ -80,6 +80,7 @@ def test_a_pruned_tree_refuses_a_path_that_it_has_not_kept(place):
         pruned.path(place)
 
 
+@pytest.mark.long
 def test_every_path_leads_to_the_root_at_every_size_up_to_a_full_tree():
     tree = NoteTree(depth=3)
     for size in range(1, 65):

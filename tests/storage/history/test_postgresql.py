@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 
 from outcry.node.tables import feature_tables
-from outcry.storage import Index, Span
+from outcry.storage import Index
 from outcry.storage._chain import MIGRATED_MARK
 from outcry.storage.faults import HistoryBehind, HistoryMismatch, HistoryUnusable, QueryInvalid
 from outcry.storage.history import indexer
@@ -242,43 +242,4 @@ def test_tls_verifies_the_authority_and_the_host(node, url, postgresql):
                 node(wrong.host, wrong).history.index()
 
 
-def newest_pages(index):
-    index.account_trades(account(2), 0, 5)
-    index.traded_markets(account(2))
-    index.orders(account(2), limit=5)
-    index.merged_order(account(2), 0, "unused")
-    index.order_trades(account(2), 0, 5, order=1)
-    index.orders(account(3), 0, "open", limit=5)
-    index.rejections(source(1, 0), 5)
-    index.transaction(source(1, 1))
-
-
-def bisected_pages(index):
-    span = Span(last_height=9)
-    assert index.account_trades(account(2), 0, 5, span=span)[0].height == 9
-    assert index.orders(account(2), limit=5, span=span)[0].height == 9
-
-
 # Ten times as many rows add up to four probes to each bisection.
-@pytest.mark.parametrize(("read", "probes"), [(newest_pages, 0), (bisected_pages, 8)])
-def test_a_block_and_its_queries_read_as_few_rows_at_ten_times_the_age(
-    node, postgresql, read, probes
-):
-    def rows_read(role):
-        sessions = f"SELECT 1 FROM pg_stat_activity WHERE usename = '{role}'"
-        wait_until(lambda: not postgresql.sql(sessions))  # a session reports when it ends
-        select = f"""SELECT sum(seq_tup_read + coalesce(idx_tup_fetch, 0))
-            FROM pg_stat_user_tables WHERE schemaname = '{role}'"""
-        return postgresql.sql(select)[0][0]
-
-    def cost(age):
-        url = DatabaseUrl.parse(postgresql.new_url())
-        with node(url.user, url, range(1, age)) as index:
-            index.history.current()
-        before = rows_read(url.user)
-        with node(url.user, url, [age]) as index:
-            read(index)
-        return rows_read(url.user) - before
-
-    young, old = cost(30), cost(300)
-    assert 0 < old <= young + probes

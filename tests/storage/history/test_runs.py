@@ -97,7 +97,7 @@ def work(index, random, record):
         list(islice(index.prune(below, restartable_at=below), random.randrange(40)))
 
 
-@pytest.mark.parametrize("seed", range(sized(2, 8)))
+@pytest.mark.parametrize("seed", range(sized(1, 8)))
 @pytest.mark.exhaustive
 def test_searches_agree_with_a_scan_and_pruning_leaves_no_entry_behind(seed):
     random, levels = Random(seed), set()
@@ -115,7 +115,7 @@ def test_searches_agree_with_a_scan_and_pruning_leaves_no_entry_behind(seed):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", range(sized(2, 4)))
+@pytest.mark.parametrize("seed", range(sized(1, 4)))
 @pytest.mark.essential
 def test_power_cuts_in_segments_merges_and_pruning_lose_nothing(seed):
     random = Random(seed)

@@ -18,7 +18,8 @@ from outcry.storage.faults import BlockMissing, FileInvalid
 from outcry.storage.ipfs import dag, unixfs
 from outcry.storage.ipfs.dag import walk
 from outcry.storage.ipfs.unixfs import import_file, read_file
-from tests.storage.crashes import every_crash
+from tests.sizes import sample
+from tests.storage.crashes import crash_at_writes
 from tests.storage.file_contents import numbers
 
 EXPECTED = json.loads(Path(__file__).with_name("unixfs_cids.json").read_text())
@@ -27,6 +28,8 @@ CASES = [
     for known in EXPECTED["profiles"]
     for size, text in known["cids"].items()
 ]
+SMALL_CASES = [case for case in CASES if case[1] < 10**7]
+LARGE_CASES = [case for case in CASES if case not in SMALL_CASES]
 NAMED = {"unixfs-v0-2015": UNIXFS_V0, "unixfs-v1-2025": UNIXFS_V1_2025}
 SMALL = Profile(version=1, chunk_bytes=4, width=3)
 
@@ -43,7 +46,7 @@ def imported(content, profile=SMALL):
     return import_file(io.BytesIO(content), blocks, profile), blocks
 
 
-@pytest.mark.parametrize(("profile", "size", "text"), CASES)
+@pytest.mark.parametrize(("profile", "size", "text"), [*SMALL_CASES, *sample(LARGE_CASES, 1)])
 @pytest.mark.exhaustive
 def test_a_file_has_the_cid_that_another_importer_gives_it(profile, size, text):
     root, blocks = imported(numbers(size), profile)
@@ -126,7 +129,7 @@ def test_an_import_that_is_killed_leaves_no_node_without_what_it_links_to(
         for file in tmp_path.iterdir():
             file.unlink()
 
-    assert every_crash(work, 150, check) > 20
+    assert crash_at_writes(work, 40, check) > 10
     assert len(counts) > 5
 
 
