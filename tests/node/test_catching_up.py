@@ -95,12 +95,14 @@ def with_rounds_apart():
 
 @pytest.mark.parametrize("count", [2, 8])
 @pytest.mark.parametrize("behind", [with_journal_ahead, with_rounds_apart])
+@pytest.mark.exhaustive
 async def test_a_validator_catches_up_by_short_answers(behind, count, autojump_clock):  # noqa: ARG001
     world = behind()
     await catch_up(world, lambda above: answer_of(world.members[0].stored, above, count))
     assert world.members[LATE].replica.height > 16
 
 
+@pytest.mark.long
 async def test_a_peer_that_promises_more_and_repeats_itself_is_given_up(autojump_clock):  # noqa: ARG001
     world = with_rounds_apart()
     asked = await catch_up(world, lambda _above: answer_of(world.members[0].stored, 0, 4))

@@ -123,6 +123,7 @@ async def test_a_new_node_begins_with_the_newest_snapshot_and_goes_on_like_the_o
     assert index.sequenced(1, height) == []
 
 
+@pytest.mark.long
 async def test_a_new_node_knows_who_had_which_part_in_a_room_and_tells_the_next(world, monkeypatch):
     wires = Wires()
     for name in ("a", "b"):
@@ -202,6 +203,7 @@ async def test_a_snapshot_that_too_few_have_signed_is_none(world, signers):
     assert (state, index.newest()) == (None, None)
 
 
+@pytest.mark.long
 async def test_signatures_that_several_peers_have_count_together(world):
     wires = Wires()
     serve(world, wires, "a", world.directory / "old", world.signers[:2])
@@ -370,6 +372,7 @@ async def test_stored_blocks_without_their_beginning_need_a_snapshot(world):
         newest_state(folder, index, world.node.genesis)
 
 
+@pytest.mark.long
 async def test_the_predecessor_goes_on_from_an_earlier_snapshot_if_no_other_is_left(world):
     wires = Wires()
     serve(world, wires, "a", world.directory / "old", world.signers)

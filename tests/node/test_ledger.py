@@ -414,20 +414,21 @@ async def test_a_failed_block_is_stored_with_its_pauses_and_replayed_without_tri
     assert again.exchange.root == house.ledger.exchange.root
 
 
-@pytest.mark.parametrize("has_the_defect", [True, False])
 @pytest.mark.long
-async def test_an_archive_is_not_believed_that_a_block_has_failed(
-    house, monkeypatch, has_the_defect
-):
+async def test_an_archive_is_not_believed_that_a_block_has_failed(house, monkeypatch):
+    def repeated_root():
+        execution = house.make_ledger()._execution
+        for commit in commits:
+            result = execution.repeat(commit.block, stored_batch(house, commit.block.height))
+        return result.root
+
     commits = await recover(house, monkeypatch)
-    if not has_the_defect:
-        monkeypatch.undo()
-    execution = house.make_ledger()._execution
-    for commit in commits:
-        result = execution.repeat(commit.block, stored_batch(house, commit.block.height))
-    assert (result.root == house.ledger.exchange.root) == has_the_defect
+    assert repeated_root() == house.ledger.exchange.root
+    monkeypatch.undo()  # a node without the defect
+    assert repeated_root() != house.ledger.exchange.root
 
 
+@pytest.mark.long
 async def test_a_rehearsed_block_is_stored_before_the_next_one_can_fail(house, monkeypatch):
     fail_at_height_2(monkeypatch, KeyError("a defect"))
     monkeypatch.setattr(Switches, "begin_block", lambda one: 1 // (one.context.height - 4))

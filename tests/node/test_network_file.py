@@ -284,6 +284,7 @@ def test_a_network_on_a_real_chain_begins_with_admission(load, chain_id, line, i
     assert genesis.exchange.staking.admission is is_required
 
 
+@pytest.mark.long
 def test_a_new_network_has_sixteen_seats_unless_its_file_says_otherwise(load):
     assert load().draft.exchange.staking.seats == 16
     assert load(("[staking]", "[staking]\nseats = 32")).draft.exchange.staking.seats == 32

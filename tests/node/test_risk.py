@@ -18,6 +18,7 @@ from outcry.node.risk.measures import maximum_drawdown, sharpe_ratio, value_at_r
 from outcry.storage import DAY_MS
 from tests.node.api.api_world import LocalNode, Trader, buy, open_world, operator, sell, withdraw
 from tests.node.api.test_api_stream import serving
+from tests.sizes import sized
 
 USD, BTC, ETH = 0, 1, 2
 TICK_PER_UNIT = 100 / 10_000  # of USD for one of BTC or ETH, at a price of one tick
@@ -90,7 +91,7 @@ def slow_days(monkeypatch):
 
 
 @pytest.mark.usefixtures("slow_days")
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", range(sized(1, 3)))
 @pytest.mark.exhaustive
 async def test_returns_are_those_of_whoever_saw_every_block(tmp_path, seed):
     chance = random.Random(seed)

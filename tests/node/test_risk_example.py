@@ -2,6 +2,8 @@
 
 import re
 
+import pytest
+
 from outcry.node.risk import Assessment, Holder, PriceSources, assess
 from outcry.storage import DAY_MS
 from tests.node.api.api_world import Trader, World, buy, open_world, sell, withdraw
@@ -27,6 +29,7 @@ TOKENS = {"USD": (0, 10**6), "BTC": (1, 10**8)}  # id, and units of one
 BLOCK_MS = 4 * 3_600_000
 
 
+@pytest.mark.long
 async def test_the_example_comes_out_as_printed(tmp_path, monkeypatch):
     monkeypatch.setattr("tests.node.api.api_world.BLOCK_MS", BLOCK_MS)
     trades, *lines = EXAMPLE.splitlines()

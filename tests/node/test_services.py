@@ -4,6 +4,7 @@ import subprocess
 import sys
 
 import httpx
+import pytest
 
 from outcry.client import synchronous
 from outcry.devnet.layout import Layout
@@ -39,6 +40,7 @@ def test_a_declared_service_is_started_in_order_and_measured(monkeypatch):
     assert steps == ["checked", ("prepared", True), ("running", False)]
 
 
+@pytest.mark.long
 def test_a_restarted_node_has_the_community_rooms_in_its_chat(tmp_path):
     with (
         local_node(tmp_path) as node,
@@ -59,6 +61,7 @@ def test_a_section_is_found_by_its_class_and_has_defaults(tmp_path):
     assert Config(NodeSection("solo"), EvmSection([])).section(PoolSection) == PoolSection()
 
 
+@pytest.mark.long
 def test_reading_the_settings_does_not_import_the_api():
     """Commands and the signer would wait for it, so a `service` with settings exports lazily."""
     program = "import sys, outcry.node.config; sys.exit('outcry.node.api.route' in sys.modules)"

@@ -79,6 +79,7 @@ async def test_the_state_is_that_of_the_moment_whatever_happens_meanwhile(world,
     assert state.exchange.height == height + 1
 
 
+@pytest.mark.long
 async def test_validators_write_the_same_whatever_proofs_are_in_their_batches(world, tmp_path):
     state, start = read_state(world.taken.data, world.node.genesis), start_of(world, world.taken)
     roots = set()

@@ -19,8 +19,9 @@ from outcry.primitives import sections
 from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.primitives.sections import Section
 from tests.node.api.api_people import make_genesis
+from tests.sizes import sized
 
-EPOCHS = 12
+EPOCHS = sized(5, 12)
 
 
 def unheard(_result):

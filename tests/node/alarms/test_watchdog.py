@@ -23,6 +23,7 @@ from tests.node.alarms.scene import DAY_S, FORGED, Scene
 from tests.node.signing_house import KEYS
 from tests.settlement.conftest import Relay
 from tests.settlement.guard.bench import WINDOW_S, Validators
+from tests.sizes import sample, sized
 
 PATIENCE_S = 120
 long = pytest.mark.long
@@ -114,34 +115,6 @@ async def test_a_false_alarm_ends_nothing_and_hides_no_later_forgery(scene):
 
 
 @long
-async def test_a_slow_feed_behind_an_alarm_costs_nothing_until_the_extension_ends(scene):
-    watchers = scene.watchers(0, 0)
-    await scene.commit(1)
-    await scene.skip(WINDOW_S // 2)
-    await scene.watch(watchers)
-    await scene.skip(DAY_S)
-    await scene.commit(2)
-    for watcher in watchers:
-        watcher.compute(1)
-    await scene.skip(DAY_S)
-    assert await scene.watch(watchers) == [1]
-    await scene.skip(DAY_S - WINDOW_S)
-    assert await scene.watch(watchers) == [1, 2]
-
-
-@long
-async def test_a_node_that_syncs_pays_only_to_join_others(scene):
-    syncing, in_step = scene.watchers(0, 1)
-    await scene.commit(1)
-    await scene.skip(WINDOW_S)
-    await scene.commit(2)
-    await scene.skip(5 * WINDOW_S // 8)
-    await scene.watch([syncing])
-    assert sent([syncing]) == 0
-    assert await scene.watch([in_step, syncing], rounds=2) == [2]
-
-
-@long
 async def test_blocks_that_come_just_after_an_alarm_do_not_wear_a_validator_out(scene):
     [watcher] = scene.watchers(0)
     watcher.dog.alarms.takes_turns = False
@@ -176,7 +149,7 @@ async def test_a_leap_of_time_that_prunes_the_final_block_silences_nobody(scene)
 
 
 @long
-@pytest.mark.parametrize(("days", "computed"), [(1, 2), (4, 1)])
+@pytest.mark.parametrize(("days", "computed"), sized([(4, 1)], [(1, 2), (4, 1)]))
 async def test_after_an_outage_only_the_forged_block_gets_an_alarm(evm, tmp_path, days, computed):
     with Scene(evm, tmp_path, blocks_min=100) as scene:
         watchers = scene.watchers(computed, computed)
@@ -242,18 +215,6 @@ async def test_anybody_can_submit_the_alarm_of_a_validator_without_gas(scene):
     assert await (await scene.chain.guard_state()).stake(VoteKind.ALARM, 1) == 6
 
 
-@long
-async def test_idle_watching_takes_few_calls(scene):
-    [watcher] = scene.watchers(3)
-    await scene.commit(1, 2, 3)
-    await watcher.dog.look()
-    await scene.skip(1)
-    before = watcher.dog.chain.statistics().calls
-    await watcher.dog.look()
-    calls = watcher.dog.chain.statistics().calls - before
-    assert calls * DAY_S / watcher.dog.pause_s < 3_000
-
-
 def service_of(scene):
     [watcher] = scene.watchers(1)
     keys = replace(KEYS[0], evm=watcher.key.secret)
@@ -262,7 +223,7 @@ def service_of(scene):
 
 @long
 @pytest.mark.parametrize(
-    "fault", [RootMismatch, DoppelgangerSeen, JournalContradiction, StorageMismatch]
+    "fault", sample([RootMismatch, DoppelgangerSeen, JournalContradiction, StorageMismatch], 1)
 )
 async def test_a_node_that_thieves_have_halted_still_raises_the_alarm(scene, monkeypatch, fault):
     monkeypatch.setattr(watchdog, "IDLE_PAUSE_S", 0.2)

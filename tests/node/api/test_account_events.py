@@ -19,6 +19,7 @@ from outcry.node.api.topics import Topic
 from outcry.node.execution.fee_shares import fee_shares, fee_totals
 from outcry.node.execution.feed import BlockUpdate
 from tests.exchange.everything import MARKETS, POOLS, Everything
+from tests.sizes import sized
 
 BLOCKS = 60
 STAKE_TOKEN = 0
@@ -111,7 +112,7 @@ def moved(view: said.EventView, name: str) -> list[tuple[int, int]]:
     return []
 
 
-@settings(max_examples=5, deadline=None)
+@settings(max_examples=sized(2, 50), deadline=None)
 @given(st.integers(0, 2**64 - 1))
 @pytest.mark.long
 def test_whoever_listens_knows_why_a_balance_has_changed(seed):

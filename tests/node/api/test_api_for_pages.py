@@ -147,6 +147,7 @@ async def test_the_vault_is_told_with_its_abi(world):
     assert told["guard_abi"] == artifacts.load("Guard").abi
 
 
+@pytest.mark.long
 def test_a_new_network_tells_the_abis_of_the_third_vault_and_its_guard(outcry_node):
     told = httpx.get(f"{outcry_node.url}/v1/vault", trust_env=False, timeout=None).json()
     assert told["abi"] == artifacts.load("Vault3").abi

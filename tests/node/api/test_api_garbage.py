@@ -16,6 +16,7 @@ from outcry.node.api.application import DOCUMENT, ROUTES
 from outcry.node.api.route import JSON, MSGPACK
 from tests.node.api.api_served import served
 from tests.node.api.api_world import MARKET
+from tests.sizes import sized
 
 CODE = re.compile(r"E\d{3}")
 HEX32 = "0x" + "00" * 32
@@ -163,6 +164,7 @@ PATHS = [
 
 
 @pytest.mark.parametrize("path", PATHS, ids=[path[:80] for path in PATHS])
+@pytest.mark.exhaustive
 def test_a_bad_path_or_query_is_refused(api, client, path):
     connection = HTTPConnection(api.url.removeprefix("http://"))  # which sends paths as they are
     connection.request("GET", path)
@@ -183,6 +185,7 @@ def check_method_is_refused(client, method, path):
     assert allowed <= set(response.headers["allow"].split(", ")), path
 
 
+@pytest.mark.long
 def test_each_path_refuses_another_method_with_those_allowed(client):
     for path, method in zip(sorted({route.path for route in ROUTES}), cycle(UNUSED_METHODS)):
         check_method_is_refused(client, method, path)
@@ -238,6 +241,7 @@ BODIES = [
 
 
 @pytest.mark.parametrize("route", POSTS, ids=[route.path for route in POSTS])
+@pytest.mark.exhaustive
 def test_a_bad_body_is_refused(client, route):
     path = route.path.replace("{room}", MARKET)
     for body in BODIES:
@@ -266,7 +270,9 @@ def test_bad_msgpack_is_refused(client, body):
 
 
 @pytest.mark.parametrize("route", POSTS, ids=[route.path for route in POSTS])
-@pytest.mark.parametrize("kind", [None, "", "text/plain", "application/xml", "a/b; json", "\xe9"])
+@pytest.mark.parametrize(
+    "kind", sized([None, "\xe9"], [None, "", "text/plain", "application/xml", "a/b; json", "\xe9"])
+)
 def test_another_content_type_is_refused(client, route, kind):
     headers = {} if kind is None else {"content-type": kind.encode("latin-1")}
     path = route.path.replace("{room}", MARKET)

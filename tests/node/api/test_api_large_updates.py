@@ -18,6 +18,7 @@ from tests.node.api.api_world import MARKET, Trader, buy, sell
 from tests.node.api.routes.test_api_waiting_orders import http
 from tests.node.api.sockets.hosts import HOSTS, use_host
 from tests.node.api.test_api_stream import Book, serving
+from tests.sizes import sized
 
 BUYERS, ENVELOPES = 10, 60  # of each buyer, with 64 orders each; its allowance pays for them
 TOPIC = Topic("trades", market=MARKET)
@@ -33,7 +34,7 @@ async def read_block(client):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("host", HOSTS)
+@pytest.mark.parametrize("host", sized(["worker"], HOSTS))
 async def test_a_block_beyond_all_bounds_reaches_those_who_read(tmp_path, monkeypatch, host):
     use_host(monkeypatch, host)
     monkeypatch.setattr(scheduler, "BLOCK_UNITS_MAX", 10**6)

@@ -262,6 +262,7 @@ async def test_more_envelopes_than_allowed_are_refused_the_same_way(tmp_path, bo
         assert short == 1
 
 
+@pytest.mark.long
 async def test_a_defect_is_told_the_same_way(world, both_ways, monkeypatch):
     async def fail(_wires):
         raise RuntimeError("planted")

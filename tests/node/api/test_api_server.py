@@ -139,6 +139,7 @@ BAD_FRAMES = {
 
 
 @pytest.mark.parametrize("name", BAD_FRAMES)
+@pytest.mark.exhaustive
 async def test_a_bad_frame_ends_only_its_stream(world, name):
     async with dialled(world) as stream:
         await stream.send_all(UPGRADE)
@@ -217,6 +218,7 @@ RAW = {
 
 
 @pytest.mark.parametrize("name", RAW)
+@pytest.mark.exhaustive
 async def test_bad_http_ends_only_its_connection(world, name):
     async with dialled(world) as stream:
         await stream.send_all(RAW[name])
@@ -226,6 +228,7 @@ async def test_bad_http_ends_only_its_connection(world, name):
     await healthy(world)
 
 
+@pytest.mark.long
 async def test_a_connection_that_fails_here_does_not_end_the_others(world, monkeypatch):
     async def fail(_server):
         raise RuntimeError("planted")
@@ -338,6 +341,7 @@ async def test_an_answer_before_the_end_of_its_request_says_that_the_connection_
 
 
 @pytest.mark.usefixtures("no_stalls")
+@pytest.mark.long
 async def test_who_leaves_in_the_middle_is_forgotten(world):
     opened = [
         HEALTH[:10],

@@ -128,6 +128,7 @@ async def test_what_is_said_anywhere_is_passed_on_to_all(tmp_path):
 
 
 @pytest.mark.usefixtures("unsynchronised")
+@pytest.mark.long
 async def test_gossip_of_who_has_said_enough_is_not_passed_on(tmp_path, monkeypatch):
     now_ms = time.time_ns() // 1_000_000
     monkeypatch.setattr(service, "_now_ms", lambda: now_ms)  # no bucket refills

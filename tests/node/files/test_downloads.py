@@ -147,6 +147,7 @@ async def test_the_larger_the_parts_the_fewer_wait_for_who_reads_slowly():
     assert [len(cids) for _, cids in network.asked] == [1] * 9
 
 
+@pytest.mark.long
 async def test_millions_of_bytes_that_come_one_by_one_take_too_long(monkeypatch):
     """Levels of a thousand links each, with a kibibyte at the end of every path."""
     monkeypatch.setattr(files, "START_S", 0.2)

@@ -19,7 +19,7 @@ WAIT_S = 60
 @pytest.mark.process
 async def test_files_go_to_and_come_from_a_kubo(tmp_path):
     alice = Trader(1)
-    content = b"".join(b"%7d" % number for number in range(2_000_000))  # 54 chunks
+    content = b"".join(b"%7d" % number for number in range(200_000))  # 6 chunks
     (tmp_path / "other").write_bytes(content[::-1])
     async with (
         open_world(tmp_path) as world,

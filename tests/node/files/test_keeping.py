@@ -211,6 +211,7 @@ async def test_who_gets_a_file_after_he_was_asked_for_it_shows_it_then(world):
     await until(lambda: sum(len(one.answers) for one in world.validators) == len(asked))
 
 
+@pytest.mark.long
 async def test_a_file_that_two_notice_as_missing_is_fetched_once(world):
     lease = world.put(CONTENT)
     await world.wait_kept(lease)
@@ -274,6 +275,7 @@ def hold(world, content, pieces=b""):
     return world.leases.at(len(world.leases) - 1)
 
 
+@pytest.mark.long
 async def test_nobody_waits_for_files_that_were_never_uploaded(world, monkeypatch):
     monkeypatch.setattr(downloads, "PATIENCE_MS", 1_000 * WAIT_S)
     monkeypatch.setattr(keeping, "MISS_S", 0)

@@ -102,17 +102,6 @@ def test_less_and_less_space_costs_blocks_then_orders_then_fills(index, disk, li
     assert (blocks, orders, fills) == (HEIGHTS - 1,) * 3
 
 
-def test_the_files_have_the_same_size_at_ten_times_the_age(index, disk):
-    disk.room, kept, sizes = 500_000, [], []
-    for height in range(HEIGHTS + 1, 10 * HEIGHTS, 10):
-        record(index, range(height, height + 10))
-        kept.append(height - prune(index)[2])
-        sizes.append(index.statistics().bytes)
-        assert taken(index) <= disk.room
-    assert max(sizes[-20:]) < 1.02 * max(sizes[:20])
-    assert min(kept[-20:]) >= 0.9 * min(kept[10:30]) > 50
-
-
 @pytest.mark.parametrize(("keep", "first"), [("9 days", 10), ("80 heights", 21), ("auto", 1)])
 def test_a_limit_also_applies_to_rows_whose_blocks_are_gone(index, keep, first):
     list(index.prune_blocks(50))

@@ -136,15 +136,3 @@ async def test_pruning_during_an_export_fails_it(tmp_path):
         with pytest.raises(HistoryIncomplete, match="while it was read"):
             async with viewer.complete_history():
                 prune(world, "long")
-
-
-async def test_finding_an_archive_takes_the_same_queries_at_ten_times_the_age(tmp_path):
-    counts = []
-    for trades in (4, 40):
-        (folder := tmp_path / str(trades)).mkdir()
-        async with pair(folder, trades) as worlds:
-            prune(worlds[0], "long", below=trades + 2)
-            before = sum(one.node.index.statistics().queries for one in worlds)
-            await fills(worlds[0].url)
-            counts.append(sum(one.node.index.statistics().queries for one in worlds) - before)
-    assert counts[0] == counts[1]

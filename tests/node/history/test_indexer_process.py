@@ -9,6 +9,7 @@ from outcry.node.history import service
 from outcry.node.tables import feature_tables
 from outcry.storage import Index
 from tests.children import children_running
+from tests.sizes import sized
 from tests.storage.chain_writer import NETWORK, record_of
 
 
@@ -17,7 +18,7 @@ def workers():
 
 
 @pytest.mark.process
-@pytest.mark.parametrize("fate", [signal.SIGKILL, signal.SIGSTOP])
+@pytest.mark.parametrize("fate", sized([signal.SIGKILL], [signal.SIGKILL, signal.SIGSTOP]))
 @pytest.mark.essential
 async def test_every_fill_is_found_while_the_process_fails_and_is_replaced(
     tmp_path, monkeypatch, fate

@@ -10,6 +10,7 @@ from outcry.storage import Span
 from tests.all_features import readers
 from tests.all_features.history import History, started
 from tests.all_features.scenario import scenario_of
+from tests.sizes import sized
 
 ROWS = 1_000
 
@@ -53,7 +54,7 @@ def check_fills(index, symbols, height, address):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", [2, 9])
+@pytest.mark.parametrize("seed", sized([9], [2, 9]))
 def test_all_readers_agree_on_each_order(seed, monkeypatch):
     updates = []
     monkeypatch.setattr(readers, "_decode", updates.append)

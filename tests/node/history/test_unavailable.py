@@ -12,6 +12,7 @@ from outcry.storage.faults import HistoryBehind, IndexDamaged, StorageUnusable
 from outcry.storage.history.indexer import Indexer
 from outcry.storage.history.store import History
 from outcry.testing import local_node
+from tests.sizes import sized
 from tests.waiting import WAIT_S
 
 FAULTS = {
@@ -30,7 +31,7 @@ def node(monkeypatch):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("state", FAULTS)
+@pytest.mark.parametrize("state", sized(["behind"], FAULTS))
 async def test_trading_and_streams_go_on_without_the_history(node, state, monkeypatch):
     def fail(*_):
         raise FAULTS[state]()

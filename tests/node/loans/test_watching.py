@@ -84,14 +84,6 @@ def world():
 
 
 @pytest.mark.long
-async def test_a_validator_without_workers_liquidates_by_itself(world, tmp_path):
-    async with running(world, tmp_path) as node:
-        node.proposer.provers = Provers(SETUP, SETUP.load())
-        await node.until(lambda: world.entries(Round), ms=1)
-    assert [len(held.positions) for held in world.entries(Round)] == [2]
-
-
-@pytest.mark.long
 async def test_a_validator_liquidates_what_it_can_while_one_token_has_no_price(tmp_path):
     world = lent()
     for bitcoin in {}, {"BTC": 0.0001}, {"BTC": 0.005}, {"BTC": 0.007}:

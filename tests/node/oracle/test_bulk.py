@@ -47,6 +47,7 @@ async def reported(validator):
     return decode_prices(validator.reporter.report(validator.now_ms).report)[2:]
 
 
+@pytest.mark.long
 async def test_a_validator_prices_a_hundred_markets_while_one_exchange_is_down(validator):
     validator.start("USDC", names=BULK)
     validator.server.prices["USDC"] = "0.9"

@@ -84,6 +84,7 @@ async def test_what_a_validator_pushes_is_not_judged_by_a_state_that_may_be_behi
     assert envelope_id(wire, world.network) in world.node.mempool
 
 
+@pytest.mark.long
 async def test_a_validator_cannot_hold_up_others_with_registrations(world, proofs, mock_clock):
     pushed = {registration(world, f"eve-{number}"): 3 for number in range(60)}
     pushed |= {registration(world, "adam"): 1}

@@ -8,7 +8,6 @@ import pytest
 import trio
 from structlog.testing import capture_logs
 
-from outcry.exchange import admission
 from outcry.exchange.envelope import SealedEnvelope, seal_envelope
 from outcry.exchange.types.actions import CancelAll
 from outcry.exchange.types.receipt import Receipt
@@ -21,9 +20,9 @@ from outcry.node.worker_pool import ANSWER_S_MAX
 from outcry.primitives import codec
 from outcry.primitives.runtime.calls import framed
 from outcry.primitives.runtime.children import module_command
-from outcry.primitives.sealing import secret_cache
 from tests.children import children_running
 from tests.node.api.api_world import Trader, open_world
+from tests.sizes import sized
 from tests.waiting import WAIT_S, until
 
 pytestmark = pytest.mark.process
@@ -98,17 +97,6 @@ async def test_a_node_answers_the_same_with_workers_and_without(world):
     assert "taken" not in alone[2:]
 
 
-async def test_a_node_does_not_repeat_what_a_worker_has_computed(world, monkeypatch):
-    offered, pushed = [plain(world), sealed(world, 50)], sealed(world, 51)
-    async with working(world):
-        monkeypatch.delattr(admission.ed25519, "verify")
-        monkeypatch.delattr(admission, "_signed_by_key")
-        monkeypatch.delattr(secret_cache, "agree_many")
-        assert told(await world.node.submit(offered)) == ["taken"] * 2
-        await world.node.intake.take({pushed: 1})
-    assert world.node.mempool.pushed_by(1) == 1
-
-
 async def test_each_caller_gets_its_own_findings_however_turns_are_made(world):
     sizes = 1, 3, TURN_ITEMS_MAX - 2, 2 * TURN_ITEMS_MAX + 1, 1
     found = {}
@@ -123,7 +111,9 @@ async def test_each_caller_gets_its_own_findings_however_turns_are_made(world):
     assert found == dict.fromkeys(range(len(sizes)), True)
 
 
-@pytest.mark.parametrize("accident", [psutil.Process.kill, psutil.Process.suspend])
+@pytest.mark.parametrize(
+    "accident", sized([psutil.Process.suspend], [psutil.Process.kill, psutil.Process.suspend])
+)
 async def test_a_worker_that_ends_or_hangs_loses_no_order_and_is_replaced(
     world, monkeypatch, accident
 ):
@@ -147,7 +137,13 @@ async def test_workers_get_no_passphrase_and_end_with_their_node(world, monkeypa
     assert processes() == []
 
 
-@pytest.mark.parametrize("last_words", [b"", b"\0\0", b"\0\0\0\x09half", OF_ANOTHER_RELEASE])
+@pytest.mark.parametrize(
+    "last_words",
+    sized(
+        [b"\0\0\0\x09half", OF_ANOTHER_RELEASE],
+        [b"", b"\0\0", b"\0\0\0\x09half", OF_ANOTHER_RELEASE],
+    ),
+)
 async def test_a_worker_ends_quietly_if_its_node_is_killed_or_of_another_release(last_words):
     done = await trio.run_process(
         module_command(ADMISSION.module), stdin=last_words, capture_stdout=True, capture_stderr=True

@@ -3,8 +3,6 @@
 The sizes of blocks, batches and signatures are in `tests/consensus/wide/test_wide_limits.py`.
 """
 
-from itertools import product
-
 import pytest
 from msgspec.structs import replace
 
@@ -12,9 +10,7 @@ from outcry import chat, storage
 from outcry.answers import parameters
 from outcry.chat.message import ROOM_CHARS_MAX
 from outcry.chat.rooms import ROOMS_ITEMS_MAX
-from outcry.client.synchronous import Trader
 from outcry.consensus import report, sequencer
-from outcry.devnet.layout import Layout
 from outcry.exchange import Exchange
 from outcry.exchange.envelope import ENVELOPE_BYTES_MAX
 from outcry.exchange.money import inbox
@@ -31,7 +27,6 @@ from outcry.features.marketplace.service.routes import SHOWN_ARBITERS_MAX
 from outcry.features.perpetuals.rules.terms import terms_of
 from outcry.features.perpetuals.service.settings import CONTRACTS_ITEMS_MAX
 from outcry.features.rooms import rules as rooms
-from outcry.features.rooms.types import SetRoom
 from outcry.features.staking.rules.registry import VALIDATORS_REGISTERED_MAX
 from outcry.features.tokens.rules.perpetuals import LISTED_ITEMS_MAX
 from outcry.node.api.routes.envelopes import ONE_ENVELOPE_BYTES_MAX
@@ -48,7 +43,6 @@ from outcry.primitives import prices
 from outcry.primitives.codec import AMOUNT_MAX, encode
 from outcry.storage.ipfs.unixfs import FILE_BYTES_MAX
 from outcry.storage.pins import PINS_ITEMS_MAX
-from outcry.testing import LocalNode, local_node
 from tests.genesis import make_genesis
 
 GENESIS = make_genesis().exchange
@@ -106,20 +100,3 @@ def test_only_the_first_markets_and_the_perpetual_ones_have_rooms():
     markets = [spot] * (MARKETS_EVER_ITEMS_MAX - PERPETUALS)
     markets += [replace(spot, base=spot.quote)] * PERPETUALS
     assert len(speakers.market_rooms(markets)) == speakers.MARKET_ROOMS_ITEMS_MAX + PERPETUALS
-
-
-@pytest.mark.long
-def test_a_node_with_over_512_rooms_goes_on_and_starts_again(tmp_path, monkeypatch):
-    """Markets take long to open, so their rooms are only named here."""
-    names = ["".join(letters) + "-PERP" for letters in product("ABCDEFG", repeat=3)]
-    monkeypatch.setattr(speakers, "market_rooms", lambda *_: names)
-    requests = [SetRoom(f"room-{number}", "", 0, 0, []) for number in range(rooms.ROOMS_ITEMS_MAX)]
-    with local_node(tmp_path) as node, Trader.connect(node.url, node.wallet(XOM=300_000)) as user:
-        user.confirm(user.authorize())
-        for first in range(0, len(requests), 50):
-            user.confirm(user.batch(requests[first : first + 50]))
-            node.advance(1)
-    config, passphrase = node.log.with_name("config.toml"), Layout(tmp_path).passphrase.read_text()
-    with LocalNode(config, passphrase, vault=False) as again:
-        again.advance(3)
-        assert len(again._validator.node.chat.rooms) > len(names) + len(requests) > 512

@@ -77,6 +77,7 @@ def test_blocks_are_recorded_while_every_other_part_fails(monkeypatch):
     assert called == set(PARTS) - {(ChatService, "recheck")}  # `follow` fails before it
 
 
+@pytest.mark.long
 def test_blocks_do_not_wait_for_a_chat_that_hangs(monkeypatch):
     hangs, released = threading.Event(), threading.Event()
 
@@ -96,6 +97,7 @@ def test_blocks_do_not_wait_for_a_chat_that_hangs(monkeypatch):
         assert failures(node) == 0
 
 
+@pytest.mark.long
 def test_a_block_is_recorded_without_rows_that_cannot_be_stored(monkeypatch):
     class Careless(RoomsRecorder):
         def add_state(self, record, events, _exchange):
@@ -107,6 +109,7 @@ def test_a_block_is_recorded_without_rows_that_cannot_be_stored(monkeypatch):
         assert failures(node) > 0
 
 
+@pytest.mark.long
 def test_a_post_is_refused_if_the_chat_fails_and_the_next_one_is_taken(monkeypatch):
     with trading_node() as (_, trader):
         with monkeypatch.context() as broken:
@@ -137,6 +140,7 @@ def test_a_fault_of_the_machine_or_its_settings_still_ends_the_node(fault):
         raise ExceptionGroup("of a nursery", [ValueError(), ExceptionGroup("inner", [fault])])
 
 
+@pytest.mark.long
 def test_a_room_takes_messages_once_it_is_confirmed_while_the_chat_is_slow(monkeypatch):
     set_rooms = ChatService.set_rooms
 

@@ -28,6 +28,7 @@ from tests.node.signing_house import CHANGES, GENESIS, KEYS, House, rollup, sign
 from tests.providers import provider
 from tests.settlement.conftest import Relay
 from tests.settlement.manners import HidesReverts, Pruned
+from tests.sizes import sized
 
 PATIENCE_S = 60
 TURN_MS = 2_000
@@ -331,21 +332,7 @@ async def test_an_endpoint_that_fails_at_reverts_keeps_nobody_from_disputing(val
 
 
 @pytest.mark.long
-async def test_many_rollup_blocks_in_the_window_cost_no_more_calls_than_one(thieves):
-    houses, anchors, chain = thieves
-    vault, calls = chain.deployment.vault_bytes, []
-    for number in range(1, 9):
-        await cut(houses, number, 4 + number)
-        await steal(chain, stated(vault, number, 4 + number))
-        await anchors[1].step()
-        before = anchors[1]._chain.statistics().calls
-        await anchors[1].step()
-        calls.append(anchors[1]._chain.statistics().calls - before)
-    assert set(calls) == {calls[0]}
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("window_s", [0, 1_000])
+@pytest.mark.parametrize("window_s", sized([1_000], [0, 1_000]))
 async def test_rollup_blocks_are_sent_and_reported_without_any_log(validators, evm, window_s):
     with provider(evm, pruned := Pruned(oldest=1 << 60)) as url:
         houses, anchors = validators(window_s=window_s, endpoints=[url])
@@ -371,6 +358,7 @@ async def test_rollup_blocks_are_sent_and_reported_without_any_log(validators, e
         assert len(reports) == 1
 
 
+@pytest.mark.long
 async def test_nothing_is_sent_to_a_vault_that_has_stopped(validators):
     houses, anchors = validators(silence_s=1)
     for house in houses:

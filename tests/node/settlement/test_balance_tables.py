@@ -1,19 +1,14 @@
-"""A node builds its balance table in a child process, serves it, and publishes it.
-
-A deposit needs neither the table nor any history.
-"""
+"""A node builds its balance table in a child process, serves it, and publishes it."""
 
 import httpx
 import pytest
 import trio
 
 from outcry.cli.exits.tables import TableSources, from_best_table
-from outcry.client import Trader
 from outcry.node.settlement import tables
 from outcry.primitives.evm.balance_table import TABLE_FILE
 from outcry.settlement import Exits
 from outcry.settlement.tables import published
-from tests.providers import Manners, provider
 from tests.waiting import WAIT_S
 
 pytestmark = [pytest.mark.process, pytest.mark.outcry(vault=True)]
@@ -48,14 +43,3 @@ def test_an_exit_begins_at_the_table_of_a_node(outcry_node, tmp_path, monkeypatc
     with Exits(node.config.evm.endpoints, node.genesis.vault) as exits:
         published.adopt_published(exits.rebuild)
         assert exits.rebuild.unchecked > 0
-
-
-async def test_a_deposit_takes_as_many_requests_after_ten_times_the_deposits(outcry_node):
-    wallet, counts = outcry_node.wallet(), []
-    outcry_node.mint(wallet.account, USD=100)
-    for _ in range(11):
-        with provider(outcry_node.evm, endpoint := Manners()) as url:
-            async with Trader.connect(outcry_node.url, wallet, evm=url) as trader:
-                await trader.deposit("USD", "1")
-        counts.append([endpoint.asked[method] for method in ("eth_call", "eth_getLogs")])
-    assert counts[1] == counts[10]

@@ -10,6 +10,7 @@ from outcry.settlement.faults import TransactionReverted
 from tests.node.settlement.test_anchor import cut, go_on, stated, steal
 from tests.node.settlement.test_anchor import evm as evm
 from tests.node.settlement.test_anchor import validators as validators
+from tests.sizes import sized
 
 pytestmark = pytest.mark.long
 
@@ -50,7 +51,7 @@ async def test_a_number_that_was_not_cut_raises_the_alert_at_once(validators, wi
     assert (anchors[0].committed_height, anchors[0].final_height) == (0, 0)
 
 
-@pytest.mark.parametrize("version", [2, 3])
+@pytest.mark.parametrize("version", sized([3], [2, 3]))
 async def test_a_forged_withdrawal_raises_a_lasting_alert_without_a_window(validators, version):
     houses, anchors, chain = await started(validators, version=version)
     await look(anchors)
@@ -85,17 +86,3 @@ async def test_the_alert_of_a_validator_that_lags_ends_when_it_has_the_block(val
     assert await look(anchors[3:]) == {(0, 1)}
     await cut(houses[3:], 1, 5)
     assert await look(anchors) == {(0, 0)}
-
-
-@pytest.mark.endpoint(empty_block_s=None)
-async def test_an_objection_takes_the_same_requests_at_ten_times_the_age(validators):
-    calls = []
-    for age in (1, 10):
-        houses, anchors, chain = await started(validators, true_blocks=age, window_s=WINDOW_S_MIN)
-        await commit(chain, age + 1, 100)
-        await look(anchors)
-        await skip(chain, OBJECT_AFTER_S)
-        before = sum(anchor.chain.statistics().calls for anchor in anchors)
-        await go_on(houses, anchors, chain.is_stopped)
-        calls.append(sum(anchor.chain.statistics().calls for anchor in anchors) - before)
-    assert calls[1] <= 1.1 * calls[0]

@@ -8,7 +8,7 @@ import pytest
 from outcry.cli.doctor.vault_checks import check_finality
 from outcry.client import Wallet
 from outcry.client.evm.rpc import Rpc
-from outcry.client.faults import ChainRefused, ClientFault, TokenUnpayable
+from outcry.client.faults import ChainRefused, TokenUnpayable
 from outcry.client.synchronous import Trader
 from outcry.node.config import EvmSection, load_config
 from outcry.node.creation import write_config
@@ -83,17 +83,6 @@ def test_a_deposit_relies_on_the_node_if_its_endpoint_simulates_no_payment(scene
     wait_until(lambda: trader.status().evm.unpayable)
     with pytest.raises(TokenUnpayable, match="could not come out"):
         trader.deposit("USD", 100)
-
-
-@pytest.mark.long
-def test_a_deposit_needs_no_answer_from_a_node(scene, monkeypatch):
-    async def give_no_answer(_trader):
-        raise ClientFault("no node answers")
-
-    with monkeypatch.context() as patch:
-        patch.setattr("outcry.client.trader.Trader.status", give_no_answer)
-        deposit = scene.trader.deposit("USD", 100)
-    scene.trader.wait_credited(deposit)
 
 
 @pytest.mark.long

@@ -21,6 +21,7 @@ from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
 from outcry.settlement.compile import ROOM
 from tests.exchange.world import World
+from tests.sizes import sample
 
 _SOURCE = (ROOM / "contracts/inbox.vy").read_text()
 ASSUMED = int(re.search(r"ENTRIES_PER_SECOND: constant\(uint256\) = (\d+)", _SOURCE)[1])
@@ -100,14 +101,17 @@ class Network:
 
 @pytest.mark.parametrize(
     "trouble",
-    [
-        {},
-        {"delay_s": 4},
-        {"link_s": 0.9},
-        {"block_s": 1.5},
-        {"epoch_s": 10, "delay_s": 2},
-        {"answer_s": 10},
-    ],
+    sample(
+        [
+            {},
+            {"delay_s": 4},
+            {"link_s": 0.9},
+            {"block_s": 1.5},
+            {"epoch_s": 10, "delay_s": 2},
+            {"answer_s": 10},
+        ],
+        2,
+    ),
     ids=str,
 )
 @pytest.mark.exhaustive

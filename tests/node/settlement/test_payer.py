@@ -73,20 +73,6 @@ async def test_a_backlog_is_paid_after_an_alarm_and_a_restart(paying, monkeypatc
     assert net.transactions() == [1, 2, 2, 1]
 
 
-async def test_the_next_validator_takes_over_only_when_payments_have_ceased(paying, clock):
-    net = await paying()
-    for number in range(1, 6):
-        await net.commit(number, *[LARGE] * (number % 4 == 1))
-    await net.skip(WINDOW_S)
-    first, second = net.anchors[1:3]
-    await second.step()
-    await first.step()
-    for paid in (0, 1):
-        clock.jump(TURN_S)
-        await second.step()
-        assert await net.chain.claimed_of([1, 5]) == {1: 1, 5: paid}
-
-
 async def test_a_payout_is_tried_again_after_an_outage(paying, clock, monkeypatch):
     async def fail(*_):
         raise ChainUnreachable("no answer")

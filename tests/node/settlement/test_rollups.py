@@ -183,6 +183,7 @@ async def sign_two(house):
 
 @pytest.mark.parametrize("done", [False, True])
 @pytest.mark.parametrize("write", range(1, 6))
+@pytest.mark.exhaustive
 async def test_a_validator_killed_between_any_two_writes_says_the_same_again(
     open_house, write, done
 ):

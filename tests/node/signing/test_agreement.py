@@ -190,6 +190,7 @@ def test_validators_killed_before_they_had_a_signature_go_on_in_the_same_epoch(g
     world.assert_agreement()
 
 
+@pytest.mark.long
 def test_a_validator_whose_signer_closed_the_epoch_signs_in_the_next_one(guarded):
     world = guarded(seed=6, epoch_ms=EPOCH_MS)
     world.run_for(1_000)
@@ -205,7 +206,7 @@ def test_a_validator_whose_signer_closed_the_epoch_signs_in_the_next_one(guarded
     assert world.contradictions() == []
 
 
-@pytest.mark.parametrize("seed", range(sized(2, 5)))
+@pytest.mark.parametrize("seed", sized([1], range(5)))
 @pytest.mark.long
 def test_a_validator_restored_together_with_its_signer_contradicts_nothing(guarded, seed):
     chance = random.Random(seed)

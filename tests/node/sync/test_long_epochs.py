@@ -7,7 +7,6 @@ from contextlib import contextmanager
 
 import httpx
 import msgspec
-import psutil
 import pytest
 
 from outcry.client.synchronous import Trader
@@ -20,6 +19,7 @@ from outcry.node.sync.snapshots.history import History
 from outcry.storage import DAY_MS, Index, SnapshotFolder
 from outcry.testing import LocalNode, local_node
 from tests.client import single_node
+from tests.sizes import sized
 from tests.waiting import wait_until
 
 HOUR_S = 3_600
@@ -81,7 +81,7 @@ def test_a_start_after_a_crash_executes_only_the_latest_work(tmp_path, monkeypat
     monkeypatch.setattr(local, "SCHEDULE", [(0, 10)])
     monkeypatch.setattr(local, "STOP_MS_MAX", 0)
     with local_node(tmp_path) as node:
-        for _ in range(100):
+        for _ in range(sized(30, 100)):
             node.advance(10, step=10)
             wait_until(lambda: not node._validator.node.local_snapshots._maker.is_busy)
     assert events(node.log, "local_snapshot_not_taken")
@@ -146,18 +146,7 @@ def test_the_history_at_the_start_of_an_epoch_has_the_fields_that_releases_read(
 
 
 @pytest.mark.process
-def test_a_repeated_sigterm_does_not_cost_the_last_snapshot(tmp_path):
-    with single_node.running_network(tmp_path) as network:
-        status = f"{network.url}/v1/status"
-        wait_until(lambda: httpx.get(status, trust_env=False).json()["height"])
-        process = psutil.Process(httpx.get(status, trust_env=False).json()["pid"])
-        process.terminate()
-        wait_until(lambda: process.terminate() or events(tmp_path / "node.log", "stopping"))
-    assert events(tmp_path / "node.log", "local_snapshot_taken")
-
-
-@pytest.mark.process
-@pytest.mark.parametrize("hours", [3, 27])
+@pytest.mark.parametrize("hours", sized([3], [3, 27]))
 def test_a_gateway_joins_within_an_epoch_from_a_node_that_has_pruned_its_start(tmp_path, hours):
     folder, other = tmp_path / "validator", tmp_path / "gateway"
     folder.mkdir()

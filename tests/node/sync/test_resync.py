@@ -22,6 +22,7 @@ from outcry.storage.faults import IndexInUse
 from tests.node import test_joining
 from tests.node.signing_house import KEYS
 from tests.node.snapshot_world import Wires, follow, serve
+from tests.sizes import sized
 from tests.storage.test_verification import damage
 
 world = test_joining.world
@@ -166,6 +167,7 @@ async def test_an_archive_skips_no_blocks(world):
     assert_unchanged(world, node)
 
 
+@pytest.mark.long
 async def test_the_snapshot_is_dropped_if_the_blocks_arrive_meanwhile(world):
     node, wires = stuck_node(world), peers(world)
     read = wires.readers["0"]
@@ -203,7 +205,7 @@ async def test_a_node_that_is_killed_at_any_step_finishes_after_its_next_start(w
         return run
 
     wires = peers(world)
-    for last in count():
+    for last in count(step=sized(3, 1)):
         node, steps = stuck_node(world, f"killed-{last}"), count()
         try:
             with monkeypatch.context() as patch:
@@ -221,6 +223,7 @@ async def test_a_node_that_is_killed_at_any_step_finishes_after_its_next_start(w
     assert last >= 9
 
 
+@pytest.mark.long
 async def test_keys_that_the_node_knows_to_be_retired_cannot_replace_its_state(world):
     node, first = stuck_node(world), world.node.genesis.first_set()
     members = [replace(one, consensus=SigningKey(os.urandom(32)).public) for one in first.members]
@@ -232,6 +235,7 @@ async def test_keys_that_the_node_knows_to_be_retired_cannot_replace_its_state(w
     assert_unchanged(world, node)
 
 
+@pytest.mark.long
 async def test_peers_that_claim_blocks_and_send_none_only_delay_the_snapshot(world):
     stuck = resync(world, stuck_node(world), peers(world, having=2))
     results = [await stuck.attempt(STUCK_AT) for _ in range(STALLS_BELIEVED + 1)]

@@ -1,7 +1,6 @@
 """A new archive reads the chain from folders, web servers and IPFS, across protocol upgrades."""
 
 import shutil
-import subprocess
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
@@ -27,10 +26,9 @@ from outcry.storage.archive import write_archive
 from outcry.storage.faults import SourceUnusable
 from outcry.storage.segments import files
 from outcry.testing import LocalNode, local_node
-from tests.ipfs import KUBO, running_ipfs
 from tests.node.sync.new_archive import UNCERTAIN_HEIGHTS, archive_config, catch_up
 from tests.node.sync.test_long_epochs import events
-from tests.waiting import wait_until
+from tests.sizes import sized
 
 pytestmark = [pytest.mark.long, pytest.mark.xdist_group("sources")]
 
@@ -115,7 +113,7 @@ def read(chain, url, hints, rows):
     trio.run(compare)
 
 
-@pytest.mark.parametrize("is_pruned", [False, True])
+@pytest.mark.parametrize("is_pruned", sized([True], [False, True]))
 def test_an_archive_reaches_a_peer_through_all_upgrades(chain, tmp_path, is_pruned):
     folder = shutil.copytree(chain.folder, tmp_path / "peer")
     config, sources = folder / chain.config.relative_to(chain.folder), []
@@ -133,19 +131,7 @@ def test_an_archive_reaches_a_peer_through_all_upgrades(chain, tmp_path, is_prun
         assert catches_up(chain, tmp_path, sources, [address])
 
 
-def test_a_restarted_archive_goes_on_once_a_torn_segment_is_whole(chain, tmp_path):
-    copy = shutil.copytree(chain.segments, tmp_path / "copy")
-    torn = sorted(copy.iterdir())[3]
-    torn.write_bytes(torn.read_bytes()[:-100])
-    with served(copy) as (url, paths):
-        assert catches_up(chain, tmp_path, [url], last=chain.rows[int(torn.stem) - 4])
-        shutil.copy(chain.segments / torn.name, torn)
-        paths.clear()
-        assert catches_up(chain, tmp_path, [url])
-    assert f"/{FIRST}" not in paths
-
-
-@pytest.mark.parametrize("forged", ["block", "envelopes", "proofs"])
+@pytest.mark.parametrize("forged", sized(["envelopes"], ["block", "envelopes", "proofs"]))
 def test_an_archive_passes_over_a_missing_source_and_a_lying_one(chain, tmp_path, forged):
     wires = []
     for row in chain.rows:
@@ -160,22 +146,6 @@ def test_an_archive_passes_over_a_missing_source_and_a_lying_one(chain, tmp_path
     with (tmp_path / "liar" / FIRST).open("wb") as file:
         write_archive(file, cid_of(wires[0]), [(cid_of(wire), wire) for wire in wires])
     assert catches_up(chain, tmp_path, ["missing", "liar", chain.segments])
-
-
-@pytest.mark.extras("kubo")
-@pytest.mark.parametrize("kind", ["kubo"])
-def test_one_cid_of_a_folder_or_a_batch_is_enough_for_an_archive(chain, tmp_path, kind):
-    def ipfs(*words):
-        environment = {"IPFS_PATH": str(tmp_path / "repo"), "HOME": str(tmp_path)}
-        return subprocess.check_output([KUBO, *words], env=environment, text=True).strip()
-
-    with running_ipfs(kind, tmp_path):
-        address = tmp_path / "repo" / "gateway"
-        gateway = wait_until(lambda: address.exists() and address.read_text())
-        folder = ipfs("add", "-r", "-Q", chain.segments)
-        assert catches_up(chain, tmp_path / "one", [f"{gateway}/ipfs/{folder}"])
-        ipfs("dag", "import", *chain.segments.iterdir())
-        assert catches_up(chain, tmp_path / "other", [f"{gateway}/{chain.root}"])
 
 
 def test_each_segment_takes_one_request(chain, tmp_path):

@@ -45,7 +45,7 @@ from tests.node.validators.rotating import (
     Operator,
     killed_after,
 )
-from tests.storage.crashes import every_crash
+from tests.storage.crashes import crash_at_writes
 
 
 @pytest.fixture
@@ -68,6 +68,7 @@ def test_every_kind_that_the_old_key_signed_is_left_behind() -> None:
 
 
 @pytest.mark.parametrize("steps", range(len(STEPS) + 1))
+@pytest.mark.exhaustive
 def test_what_a_killed_process_began_is_finished_or_undone(operator: Operator, steps: int) -> None:
     killed_after(steps, operator.files)
     finished = finish_rotation(operator.files)
@@ -81,13 +82,14 @@ def test_what_a_killed_process_began_is_finished_or_undone(operator: Operator, s
 
 
 @pytest.mark.parametrize("steps", range(2, len(STEPS)))
+@pytest.mark.exhaustive
 def test_between_the_steps_neither_key_has_a_journal(operator: Operator, steps: int) -> None:
     killed_after(steps, operator.files)
     assert not operator.files.journal.exists()
 
 
 def every_crash_of(operator: Operator, work: Callable[[], object], stride: int) -> set[bool]:
-    """Kill `work` at every `stride`-th call, then start again; whether the old keys were back."""
+    """Kill `work` at every `stride`-th write, then start again; whether the old keys were back."""
     whole = operator.folder.with_name("whole")
     shutil.copytree(operator.folder, whole)
     seen = set()
@@ -98,7 +100,7 @@ def every_crash_of(operator: Operator, work: Callable[[], object], stride: int) 
         shutil.rmtree(operator.folder)
         shutil.copytree(whole, operator.folder)
 
-    assert every_crash(work, stride, check) > len(STEPS)
+    assert crash_at_writes(work, stride, check) > len(STEPS)
     operator.check_new()
     return seen
 
@@ -107,13 +109,13 @@ def every_crash_of(operator: Operator, work: Callable[[], object], stride: int) 
 def test_a_change_that_is_killed_anywhere_leaves_one_key_with_its_journal(
     operator: Operator,
 ) -> None:
-    assert every_crash_of(operator, operator.rotate, 23) == {True, False}
+    assert every_crash_of(operator, operator.rotate, 7) == {True, False}
 
 
 @pytest.mark.process
 def test_finishing_can_be_killed_anywhere_too(operator: Operator) -> None:
     killed_after(STEPS.index("journal retired") + 1, operator.files)
-    assert every_crash_of(operator, lambda: finish_rotation(operator.files), 13) == {False}
+    assert every_crash_of(operator, lambda: finish_rotation(operator.files), 4) == {False}
 
 
 def test_keys_that_may_have_signed_elsewhere_watch_at_first(operator: Operator) -> None:

@@ -6,6 +6,7 @@ import random
 import subprocess
 from pathlib import Path
 
+import httpx
 import pytest
 
 from outcry.client.synchronous import Trader
@@ -13,14 +14,16 @@ from outcry.node.telemetry import pulse
 from outcry.testing import local_node
 from tests.loopback import loopback_only
 from tests.node.api.access.patience import REQUEST_S_MAX, be_patient
-from tests.sizes import sized
+from tests.sizes import sample, sized
 
 pytestmark = [pytest.mark.process, pytest.mark.extras("schemathesis")]
 
 PYTHON = Path(__file__).parents[4] / ".extras" / "schemathesis" / "bin" / "python"
+OPENAPI = "/v1/openapi.json"
+CHECKS = {OPENAPI: "not_a_server_error", "/v1/graphql": "no_field_fails"}
 OPTIONS = [
     f"--phases={sized('fuzzing', 'coverage,fuzzing')}",
-    f"--max-examples={sized(4, 15)}",
+    f"--max-examples={sized(3, 15)}",
     f"--request-timeout={REQUEST_S_MAX}",
     f"--wait-for-schema={REQUEST_S_MAX}",  # each attempt has only 10 s
     "--generation-database=none",
@@ -61,19 +64,22 @@ def known(node):
     }
 
 
-@pytest.mark.parametrize(
-    ("path", "check"),
-    [("/v1/openapi.json", "not_a_server_error"), ("/v1/graphql", "no_field_fails")],
-    ids=["openapi", "graphql"],
-)
-def test_schemathesis_finds_no_server_error(node, known, tmp_path, path, check):
+def sampled_routes(node):
+    """Options that limit a run to some routes. `make fuzz` has no limit."""
+    document = httpx.get(node.url + OPENAPI, trust_env=False, timeout=REQUEST_S_MAX).json()
+    return sized([f"--include-path={path}" for path in sample(document["paths"], 10)], [])
+
+
+@pytest.mark.parametrize("path", sized([OPENAPI], CHECKS))
+def test_schemathesis_finds_no_server_error(node, known, tmp_path, path):
     environment = {
         "PATH": os.environ["PATH"],
         "PYTHONHASHSEED": "0",
         "SCHEMATHESIS_HOOKS": str(Path(__file__).with_name("fuzzing_hooks.py")),
         "KNOWN_VALUES": json.dumps(known),
     }
-    run = "run", node.url + path, f"--checks={check}", f"--seed={random.getrandbits(32)}", *OPTIONS
+    options = f"--checks={CHECKS[path]}", f"--seed={random.getrandbits(32)}", *OPTIONS
+    run = "run", node.url + path, *options, *sampled_routes(node)
     with loopback_only(node.url) as namespace:
         command = namespace.command(PYTHON, PYTHON.with_name("schemathesis"), *run)
         assert subprocess.run(command, cwd=tmp_path, env=environment, check=False).returncode == 0

@@ -77,6 +77,7 @@ def bearer(token):
     return {"authorization": f"Bearer {token}"}
 
 
+@pytest.mark.long
 async def test_owners_at_one_address_have_their_own_limits_and_tokens_of_one_share(world):
     first, second, bob = [bearer(await token_of(world, one)) for one in (ALICE, ALICE, BOB)]
     for _ in range(REQUESTS):

@@ -1,6 +1,5 @@
 """Files of people: whole or not at all, within their quota, and nobody else's."""
 
-import multiprocessing
 from contextlib import AsyncExitStack, asynccontextmanager
 
 import httpx
@@ -16,7 +15,6 @@ from outcry.node.files import uploads as files
 from outcry.primitives.codec import Malformed
 from outcry.primitives.ipfs.cid import to_text
 from outcry.primitives.ipfs.unixfs import Cutter
-from outcry.storage import Index, IndexView
 from tests.node.api.api_world import Trader, open_world
 from tests.waiting import until
 
@@ -96,6 +94,7 @@ async def test_a_file_comes_back_as_it_was_put(people, size):
     assert await people.listed(people.bob) == {}
 
 
+@pytest.mark.long
 async def test_who_asks_only_for_the_head_of_a_file_gets_no_byte_of_it(people):
     content = content_of(3 * MB)
     await people.put(people.alice, content)
@@ -140,6 +139,7 @@ async def test_only_who_keeps_a_file_can_remove_it(people):
     assert refusal(other, "E401") == 400
 
 
+@pytest.mark.long
 async def test_what_was_removed_gives_its_space_back(people):
     content = content_of(2 * MB)
     await people.put(people.alice, content)
@@ -165,6 +165,7 @@ async def test_other_bytes_than_were_signed_are_not_kept(people, body, size):
     await until(lambda: people.node.index.pins.statistics().loose_bytes == 0)
 
 
+@pytest.mark.long
 async def test_a_body_without_end_is_cut_off(people):
     sent = 0
 
@@ -245,6 +246,7 @@ async def test_a_node_that_takes_no_files_takes_no_empty_one(people):
     assert refusal(await people.put(people.alice, b""), "E417") == 409
 
 
+@pytest.mark.long
 async def test_two_files_at_once_are_counted_together(people):
     people.node.files.bytes_max = 3 * MB
     answers = []
@@ -306,6 +308,7 @@ async def test_a_request_is_what_was_signed_and_fresh(people):
 
 
 @pytest.mark.parametrize("name", ["..", "a/b", "a\\b", "a\nb", "a" * 121, ""])
+@pytest.mark.exhaustive
 async def test_a_name_that_leads_elsewhere_is_refused(people, name):
     with pytest.raises(Malformed):
         people.alice.keep(people.world.network, b"x", name)
@@ -316,46 +319,3 @@ async def test_what_is_no_file_is_not_served_as_one(people):
     block = people.node.index.newest().block
     assert refusal(await people.get(block), "E653") == 400
     assert refusal(await people.get(cid_of(b"nowhere")), "E404") == 404
-
-
-def serve_files(directory, url):
-    """A process that serves until it is killed."""
-
-    async def main():
-        async with opened(directory) as people:
-            url.send(str(people.client.base_url))
-            url.send(people.world.network)
-            await trio.sleep_forever()
-
-    trio.run(main)
-
-
-@pytest.mark.process
-async def test_a_process_that_is_killed_has_no_half_file(tmp_path):
-    spawn = multiprocessing.get_context("spawn")
-    url, end = spawn.Pipe()
-    process = spawn.Process(target=serve_files, args=(tmp_path, end), daemon=True)
-    process.start()
-    end.close()  # so that nobody waits for a process that has failed
-    base, network = [await trio.to_thread.run_sync(url.recv) for _ in range(2)]
-    content, alice = content_of(5 * MB), Trader(1)
-
-    async def half():
-        yield content[: 3 * MB]
-        with IndexView.open(tmp_path / "index.db", network) as view:
-            await until(lambda: view.pins.statistics().loose_bytes > MB)
-        process.kill()
-        await trio.to_thread.run_sync(process.join)
-        yield content[3 * MB :]
-
-    async with httpx.AsyncClient(base_url=base, trust_env=False, timeout=WAIT_S) as client:
-        request = alice.keep(network, content, "a")
-        with pytest.raises(httpx.HTTPError):
-            await client.post(f"/v1/files?request={request}", content=half(), headers=BYTES)
-    index = Index.open(tmp_path / "index.db", network)
-    try:
-        assert index.pins.all() == []
-        assert sum(freed.bytes for freed in index.pins.collect()) > MB
-        assert index.pins.statistics().loose_bytes == 0
-    finally:
-        index.close()

@@ -50,15 +50,14 @@ def test_every_interval_that_is_kept_can_be_asked_for():
     assert get_args(Interval) == tuple(INTERVALS_MS)
 
 
-@pytest.mark.parametrize("interval", INTERVALS_MS)
-async def test_a_trade_is_in_the_candle_of_every_interval(world, interval):
+async def test_a_trade_is_in_the_candle_of_every_interval(world):
     await world.do(world.alice, sell(200, 5))
     await world.do(world.bob, buy(200, 3))
-    path = f"/v1/markets/{MARKET}/candles?interval={interval}"
-    (candle,) = (await read(world, path))["candles"]
-    length = INTERVALS_MS[interval]
-    assert candle["start_ms"] == interval_start(world.node.exchange.time_ms, length)
-    assert (candle["volume"], candle["quote_volume"]) == (3, 3 * 200 * TICK_UNITS)
+    for interval, length in INTERVALS_MS.items():
+        path = f"/v1/markets/{MARKET}/candles?interval={interval}"
+        (candle,) = (await read(world, path))["candles"]
+        assert candle["start_ms"] == interval_start(world.node.exchange.time_ms, length)
+        assert (candle["volume"], candle["quote_volume"]) == (3, 3 * 200 * TICK_UNITS)
 
 
 async def test_statistics_are_of_the_last_day(world):

@@ -39,6 +39,7 @@ def refusal(call, *arguments, **options):
     return refused.value.code
 
 
+@pytest.mark.long
 def test_a_client_id_names_the_newest_order_of_this_account_and_market(traders, monkeypatch):
     alice, bob = traders
     name = "a/b;c&%"
@@ -57,6 +58,7 @@ def test_a_client_id_names_the_newest_order_of_this_account_and_market(traders, 
     assert refusal(alice.find_order, SPOT, "") == "E401"
 
 
+@pytest.mark.long
 def test_a_triggered_stop_is_read_and_cancelled_by_its_own_number(node, traders, monkeypatch):
     monkeypatch.setattr("outcry.node.api.routes.orders.TIMES_DEADLINE_S", WAIT_S)
     alice, bob = traders
@@ -107,6 +109,7 @@ def test_the_stop_of_a_short_position_has_its_fills_and_their_loss(node, traders
     assert history(start_ms=fill.time_ms)[::-1] + history(end_ms=fill.time_ms) == history()
 
 
+@pytest.mark.long
 def test_a_time_divides_each_list(node, traders):
     alice, bob = traders
     for _ in range(3):

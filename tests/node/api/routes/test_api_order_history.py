@@ -166,6 +166,7 @@ async def test_events_count_fills_from_before_the_subscription_and_a_replacement
         ]
 
 
+@pytest.mark.long
 async def test_events_link_a_triggered_order_to_its_stop(world):
     await world.do(world.alice, stop(100, client_id="stop"))
     async with connected(world) as stream:

@@ -62,6 +62,7 @@ async def test_an_order_ends_by_itself(world):
         assert (ended.status, ended.until_ms) == ("expired", 0)
 
 
+@pytest.mark.long
 async def test_orders_outlive_a_program_by_no_more_than_it_said(world):
     async def cancel_at():
         return (await trader.account(world.alice.address)).cancel_at_ms

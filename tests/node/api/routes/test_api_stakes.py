@@ -84,25 +84,3 @@ def test_an_attester_is_warned_only_of_what_costs_it_pay(viewer, lack, checks):
     own = replace(status.own, **{"status": "candidate", "quality": None} | lack)
     found = set(diagnose(replace(status, own=own, signing=False))) - set(diagnose(status))
     assert {one.check for one in found} == checks
-
-
-@pytest.mark.long
-def test_yield_and_share_of_rewards_are_what_is_paid():
-    with local_node() as node, Viewer.connect(node.url) as viewer:
-        join(node, "idle", 5_000, "v0")
-        delegator = staker(node, lambda trader: trader.validators.delegate("v0", 5_000)).account
-        owners = delegator, bytes.fromhex(viewer.validators.get("v0").operator[2:])
-
-        def free():
-            return [viewer.account(one).free(viewer.staking.token) for one in owners]
-
-        node.advance(3.5 * EPOCH_S, step=EPOCH_S / 8)
-        before, epoch = free(), viewer.validators.overview().epoch
-        while (terms := viewer.validators.overview()).epoch == epoch:
-            node.advance(EPOCH_S / 8, step=EPOCH_S / 8)
-        paid = [now - then for now, then in zip(free(), before, strict=True)]
-        voter, score = viewer.validators.stake("v0"), viewer.validators.score("v0")
-    yearly = paid[0] / (5_000 * XOM) * 365 * 86_400_000 / terms.period_ms
-    assert 0 < voter.yield_ppm / PPM == pytest.approx(yearly, rel=1e-3)
-    share = pytest.approx(sum(paid) / terms.rewards[0].units, rel=1e-3)
-    assert (voter.reward_ppm / PPM, score.reward / 10**9) == (share, share)

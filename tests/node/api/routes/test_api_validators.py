@@ -140,6 +140,7 @@ async def test_in_a_full_registry_a_stake_has_to_be_larger_than_the_smallest(wor
     assert (await world.node.validators.listing()).stake_wanted == 3 * STAKE_MIN + 1
 
 
+@pytest.mark.long
 async def test_who_does_not_vote_is_jailed_and_may_ask_for_its_release(world):
     for _ in range(3):
         await epoch(world, silent=(3,))
@@ -265,6 +266,7 @@ async def test_a_skipped_round_and_the_turns_lost_by_it_are_held_against_its_lea
     assert all(item.round == item.height + 1 for item in missed[1:]), "led by another since"
 
 
+@pytest.mark.long
 async def test_scores_chain_from_epoch_to_epoch(world):
     for _ in range(4):
         await epoch(world, silent=(1,) if world.epoch == 2 else ())
@@ -336,6 +338,7 @@ async def test_a_long_epoch_is_counted_but_not_listed(world, monkeypatch):
         await world.node.validators.score("v2", 2)
 
 
+@pytest.mark.long
 async def test_an_epoch_is_read_once_and_not_too_often(world, monkeypatch):
     monkeypatch.setattr(scores, "LOOKS_PER_MINUTE_MAX", 2)
     for _ in range(3):
@@ -406,6 +409,7 @@ def certified(view):
     return found.following(), [item.voter for item in found.signatures]
 
 
+@pytest.mark.long
 async def test_each_set_is_shown_with_its_certificate_also_old_ones_and_after_a_restart(world):
     told = world.node.validators
     for number in (1, 2):
@@ -423,6 +427,7 @@ async def test_each_set_is_shown_with_its_certificate_also_old_ones_and_after_a_
     assert await again.validators.sealing(3) == await told.sealing(3)
 
 
+@pytest.mark.long
 async def test_where_a_certificate_was_never_here_the_one_before_it_is_shown(world):
     for _ in range(4):
         await epoch(world)
@@ -433,6 +438,7 @@ async def test_where_a_certificate_was_never_here_the_one_before_it_is_shown(wor
     assert (view.epoch, certified(view)[0].epoch) == (3, 3)
 
 
+@pytest.mark.long
 async def test_a_set_that_stays_without_agreement_keeps_its_certificate(world):
     told = world.node.validators
     for number in range(4):

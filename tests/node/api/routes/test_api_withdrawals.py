@@ -48,6 +48,7 @@ def places(claims):
     return [(claim["rollup"], claim["index"]) for claim in claims]
 
 
+@pytest.mark.long
 async def test_a_client_without_a_cursor_finds_what_is_real_behind_dust(tmp_path):
     async with flooded(tmp_path, 2) as (_, get):
         told = await get()
@@ -55,6 +56,7 @@ async def test_a_client_without_a_cursor_finds_what_is_real_behind_dust(tmp_path
     assert (real, len(told["withdrawals"])) == ([GIFT, 1], WITHDRAWALS_ITEMS_MAX)
 
 
+@pytest.mark.long
 async def test_it_finds_its_own_behind_large_ones_too_and_sees_it_paid(tmp_path):
     async with flooded(tmp_path, GIFT) as (world, get):
         own = (await get())["withdrawals"][-1]
@@ -63,6 +65,7 @@ async def test_it_finds_its_own_behind_large_ones_too_and_sees_it_paid(tmp_path)
     assert (own["units"], own["state"], later) == (1, "payable", own | {"state": "paid"})
 
 
+@pytest.mark.long
 async def test_pages_have_each_withdrawal_once(tmp_path):
     async with flooded(tmp_path, 2) as (world, get):
         for who, name, count in ((world.alice, "withdrawals", 2), (world.stranger, "given", 1)):
@@ -80,6 +83,7 @@ async def test_pages_have_each_withdrawal_once(tmp_path):
         assert (await get(limit=WITHDRAWALS_ITEMS_MAX + 1))["error"]["code"] == "E401"
 
 
+@pytest.mark.long
 async def test_the_sdk_reads_all_pages_and_none_of_dust_unless_asked(tmp_path):
     async with flooded(tmp_path, 2) as (world, _), Viewer.connect(http(world)) as viewer:
         alice, before = world.alice.address, viewer.http_statistics().attempts
@@ -90,6 +94,7 @@ async def test_the_sdk_reads_all_pages_and_none_of_dust_unless_asked(tmp_path):
         assert len(given) == 64 * BATCHES + 1
 
 
+@pytest.mark.long
 async def test_withdrawals_of_many_rollup_blocks_are_all_shown_as_paid(tmp_path):
     async with serving(tmp_path) as world, Viewer.connect(http(world)) as viewer:
         alice = Trader(1)

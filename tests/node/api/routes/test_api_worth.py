@@ -64,6 +64,7 @@ async def test_trades_positions_and_moves_of_margin_are_undone(world):
     assert found[-1]["margin"] == (await world.margin(world.alice))["value"]
 
 
+@pytest.mark.long
 async def test_a_position_counts_at_the_price_of_its_time(world):
     await perpetual(world, world.alice, world.bob, PRICE)
     before = await world.next_interval()

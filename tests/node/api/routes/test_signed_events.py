@@ -26,6 +26,7 @@ def executed(node):
         return trader.confirm(trader.authorize())
 
 
+@pytest.mark.long
 def test_the_blocks_reach_from_the_height_to_a_signed_state(node):
     done = executed(node)
     view = events(node, done.height).json()
@@ -52,6 +53,7 @@ def test_later_and_large_blocks_are_refused_at_once(node, monkeypatch):
     assert "too large" in events(node, done.height).json()["error"]["message"]
 
 
+@pytest.mark.long
 def test_a_client_is_charged_for_the_bytes_of_the_blocks(node, monkeypatch):
     done, charged = executed(node), []
     monkeypatch.setattr(Allowance, "spend_bytes", lambda _self, _client, size: charged.append(size))

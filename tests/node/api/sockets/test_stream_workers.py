@@ -22,6 +22,7 @@ from tests.node.api.routes.test_api_waiting_orders import http
 from tests.node.api.sockets.hosts import use_host
 from tests.node.api.test_api_server import UPGRADE, dialled, frame, rest, until
 from tests.node.api.test_api_stream import serving
+from tests.sizes import sized
 
 SUBSCRIBE = frame(1, b'{"op":"subscribe","channel":"blocks"}')
 
@@ -202,7 +203,7 @@ def worker_processes():
 
 
 @pytest.mark.process
-@pytest.mark.parametrize("harm", ["kill", "suspend"])
+@pytest.mark.parametrize("harm", sized(["suspend"], ["kill", "suspend"]))
 async def test_a_failed_worker_is_replaced_and_trading_goes_on(world, monkeypatch, harm):
     monkeypatch.setattr(stream, "LOCAL_SUBSCRIBERS_MAX", 0)
     monkeypatch.setattr(pool, "MOVE_S_MAX", WAIT_S)

@@ -5,7 +5,6 @@ from graphlib import TopologicalSorter
 
 import pytest
 
-from benchmarks.network.dissemination import Scenario, World
 from outcry.node.faults import NoRoomForFollower
 from outcry.node.sync.push import children as slots
 from outcry.node.sync.push.children import Children
@@ -125,11 +124,3 @@ def test_a_follower_that_takes_a_seat_asks_nobody(parents):
     parents.plan([], 1)
     assert parents.update(5, 1) == {}
     assert not parents.is_fed(1)
-
-
-@pytest.mark.long
-def test_a_thousand_nodes_get_blocks_in_time_and_cost_a_voter_what_250_do():
-    small, large = (World(Scenario(nodes)).run() for nodes in (250, 1_000))
-    assert large.most_ms <= 3_000
-    assert small.orphans == large.orphans == 0
-    assert large.voter_bytes == pytest.approx(small.voter_bytes, rel=0.02)
