@@ -8,7 +8,6 @@ from contextlib import asynccontextmanager
 import trio
 
 from outcry.client import Trader, Wallet
-from outcry.devnet.steering import steer
 
 WAIT_S = 120
 POLL_S = 0.2
@@ -45,20 +44,6 @@ async def funded(cluster, number, node="v0"):
         await trader.wait_credited(await trader.deposit("USD", "1000"))
         await trader.confirm(await trader.authorize())
         yield trader
-
-
-async def good(viewer, market, mark=None):
-    """A market once its price is good, and at this mark."""
-    return await until(
-        lambda: viewer.perpetuals.market(market),
-        lambda view: view.state == "good" and mark in (None, view.mark),
-    )
-
-
-async def move(cluster, viewer, market, price):
-    """Let all validators report a price, and wait until it is the mark."""
-    steer(cluster.layout, {market: price})
-    return await good(viewer, market, viewer.grid(market).price(price))
 
 
 class Command:
