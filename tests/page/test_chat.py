@@ -51,7 +51,7 @@ def wallets(cluster):
 
 @pytest.fixture
 def program(cluster, wallets):
-    """A function for a trader of the SDK, by default a new one, on the last node."""
+    """A function for a new trader of the SDK, on the last node."""
 
     @contextmanager
     def connected(holder):
@@ -61,7 +61,7 @@ def program(cluster, wallets):
             yield trader
 
     with ExitStack() as stack:
-        yield lambda holder=None: stack.enter_context(connected(holder or next(wallets)))
+        yield lambda: stack.enter_context(connected(next(wallets)))
 
 
 def fresh(word):
