@@ -46,15 +46,6 @@ def button(within, name):
     return within.get_by_role("button", name=name, exact=isinstance(name, str))
 
 
-def address_to(page, who):
-    page.get_by_label("To", exact=True).fill(who)
-    button(page, "Write").click()
-
-
-def open_talk(page, title):
-    button(page.get_by_role("list", name="Private rooms"), re.compile(re.escape(title))).click()
-
-
 def say(page, text):
     field = page.get_by_role("textbox", name=re.compile("^Message [@+]"))
     field.fill(text)
