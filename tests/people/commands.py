@@ -2,10 +2,13 @@
 
 import json
 from decimal import Decimal
+from unittest.mock import patch
 
 import pytest
 
 from outcry.client import NodeUnreachable
+from outcry.client.transport.http import Nodes
+from outcry.client.unwinding.plans import TRANSIT
 
 
 @pytest.fixture
@@ -33,3 +36,18 @@ def on_chain(trader, symbol):
 async def unreachable(*_, **_named):
     """Stands in for a call whose node does not answer."""
     raise NodeUnreachable("the node", "no answer")
+
+
+def places(trader):
+    return {row.place for row in trader.holdings(trader.address).holdings} - {TRANSIT}
+
+
+def without_holdings(fault):
+    """A context in which nodes answer a request for holdings with this fault."""
+
+    async def get(nodes, path, *given, _get=Nodes.get, **named):
+        if path.endswith("/holdings"):
+            raise fault
+        return await _get(nodes, path, *given, **named)
+
+    return patch.object(Nodes, "get", get)
