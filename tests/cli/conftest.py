@@ -4,7 +4,7 @@ import json
 import os
 import subprocess
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
@@ -15,10 +15,7 @@ import pytest
 from outcry.cli import registry
 from outcry.cli.main import main
 from outcry.client import Wallet
-from tests.client.single_node import (
-    SingleNode,
-    _network,  # noqa: F401
-)
+from tests.client.single_node import SingleNode, local_network
 
 STEP_TIMEOUT_S = 60
 Outcry = Callable[..., Any]
@@ -90,6 +87,16 @@ def checked(outcry: Outcry) -> Outcry:
         return json.loads(done.out) if "--json" in words and not code else done
 
     return run
+
+
+@pytest.fixture(scope="module")
+def network(
+    request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[SingleNode]:
+    """A `local_network` for one file. Its clock stands with the mark `outcry(realtime=False)`."""
+    mark = request.node.get_closest_marker("outcry")
+    with local_network(tmp_path_factory.mktemp("network"), **mark.kwargs if mark else {}) as found:
+        yield found
 
 
 @pytest.fixture

@@ -10,6 +10,8 @@ from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX
 
 Outcry = Callable[..., Any]
 
+pytestmark = pytest.mark.outcry(realtime=False)
+
 
 def test_the_command_line_knows_as_many_numbers_as_the_exchange() -> None:
     assert SUBACCOUNTS_ITEMS_MAX == SUBACCOUNTS_PER_OWNER_MAX

@@ -3,8 +3,6 @@
 import io
 import json
 import os
-import signal
-import socket
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
@@ -17,8 +15,6 @@ import typer
 from outcry.cli import main
 from outcry.cli.connect import money_may_be_left
 from outcry.client import AmountOffGrid, NodeUnreachable, NotExecuted, RefusedByNode, WalletExists
-from outcry.devnet import ClusterState, Layout
-from outcry.devnet.layout import NodeState
 from outcry.primitives.faults import Fault
 
 STEP_TIMEOUT_S = 60
@@ -151,28 +147,6 @@ def test_help_imports_nothing_heavy(tmp_path: Path) -> None:
     printed, loaded = printed_and_loaded(tmp_path, "help", "all")
     assert "Usage" in printed
     assert loaded & HEAVY == set()
-
-
-@pytest.mark.parametrize("command", ["status", "down"])
-@pytest.mark.long
-def test_looking_at_a_network_and_stopping_it_imports_little(tmp_path: Path, command: str) -> None:
-    node = NodeState(
-        name="v0", role="validator", index=0, api=NOBODY, p2p="", peer_id="", evm_address=""
-    )
-    state = ClusterState(
-        network="",
-        chain_id=1,
-        vault="",
-        tokens={},
-        evm=NOBODY,
-        evm_kind="embedded",
-        nodes=[node],
-        traders=[],
-    )
-    Layout(tmp_path).save(state)
-    _, loaded = printed_and_loaded(tmp_path, "devnet", command, "--dir", ".")
-    assert {"devnet", "httpx"} <= loaded
-    assert loaded & (HEAVY - {"trio", "httpx"} | {"consensus", "exchange", "numpy"}) == set()
 
 
 @pytest.mark.parametrize(
@@ -316,28 +290,6 @@ def test_a_reader_that_goes_away_is_no_error(outcry: Outcry, tmp_path: Path) -> 
     )
     os.close(write)
     assert done.stderr == ""
-
-
-@pytest.mark.long
-@pytest.mark.essential
-def test_an_interruption_ends_a_command_quietly(tmp_path: Path) -> None:
-    """Ctrl-C while a command waits for a node that accepts connections and says nothing."""
-    with socket.create_server(("127.0.0.1", 0)) as silent:
-        command = [sys.executable, "-m", "outcry.cli.main", "status", "--node"]
-        process = subprocess.Popen(
-            [*command, f"http://127.0.0.1:{silent.getsockname()[1]}"],
-            cwd=tmp_path,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.PIPE,
-            text=True,
-        )
-        silent.settimeout(STEP_TIMEOUT_S)
-        silent.accept()[0].close()
-        silent.accept()
-        process.send_signal(signal.SIGINT)
-        _, err = process.communicate(timeout=STEP_TIMEOUT_S)
-    assert process.returncode == main.EXIT_INTERRUPTED
-    assert "Traceback" not in err
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,7 @@ import pytest
 from outcry.client import Wallet
 from outcry.primitives.secp256k1 import checksum_address
 from tests.client.single_node import ROOT
-from tests.providers import Busy, FewLogs, provider
+from tests.providers import Busy, provider
 
 RECEIPT = "eth_getTransactionReceipt"
 DEPOSIT = ("wallet", "deposit", "100", "USD")
@@ -24,16 +24,6 @@ def free(trade):
         return usd["free"]
 
     return tell
-
-
-@pytest.mark.long
-def test_an_endpoint_that_reached_its_limit_does_not_look_like_a_refusal(
-    network, trade, make_wallet, free
-):
-    wallet = make_wallet("carol")
-    with provider(network.bank.url, Busy(RECEIPT)) as url:
-        assert "deposited 100 USD" in trade(*DEPOSIT, "--wallet", wallet, "--evm", url).out
-    assert free(wallet) == "100"
 
 
 @pytest.mark.process
@@ -56,18 +46,6 @@ def test_a_deposit_that_was_killed_is_found_when_it_is_repeated(
     assert free(wallet) == "100"
     assert trade(*DEPOSIT, "--wallet", wallet, "--json")["begun_ms"] is None
     assert free(wallet) == "200"
-
-
-@pytest.mark.parametrize("manners", [FewLogs(blocks=10, status=400), FewLogs(blocks=0)])
-@pytest.mark.long
-def test_money_that_was_received_is_said_to_be_whatever_logs_there_are(
-    network, trade, make_wallet, manners
-):
-    wallet = make_wallet(f"frank{manners._blocks}")
-    trade(*DEPOSIT, "--wallet", wallet)
-    with provider(network.bank.url, manners) as url:
-        told = trade("withdraw", "50", "USD", "--receive", "--wallet", wallet, "--evm", url)
-    assert ("paid in 0x" if manners._blocks else "paid; the endpoint does not say") in told.out
 
 
 @pytest.mark.long

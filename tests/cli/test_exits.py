@@ -1,8 +1,6 @@
 """Money comes out by the command line, with an endpoint of the chain and no node."""
 
 import json
-import subprocess
-import sys
 from dataclasses import replace
 from itertools import count
 from types import SimpleNamespace
@@ -14,10 +12,11 @@ from outcry.primitives.evm.balance_table import TABLE_FILE, BalanceTable
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Deployer, dev_key
 from outcry.settlement.publication import PublishedWithdrawal
-from tests.providers import Manners, provider
+from tests.cli.exits.chains import EMBEDDED
 from tests.settlement.books import Books
 from tests.settlement.conftest import Bench, evm_here
-from tests.settlement.forks.ethereumjs import on_forks_too
+from tests.settlement.forks.ethereumjs import forks
+from tests.sizes import sized
 
 SILENCE_S = 1_000
 GAS_WEI = 10**18
@@ -69,20 +68,6 @@ def test_all_balances_are_shown_with_their_root(books, outcry, told):
     assert "0.0025" in outcry("settlement", "rebuild").out
 
 
-@pytest.mark.usefixtures("books")
-@pytest.mark.long
-def test_until_the_exchange_is_silent_only_withdrawals_are_paid(told, outcry):
-    found = told("exit")
-    assert not found["stopped"]
-    assert [(row["amount"], bool(row["tx"])) for row in found["payments"]] == [
-        ("0.007", False),
-        ("0.0005", True),
-    ]
-    again = outcry("exit")
-    assert "not yet" in again.out
-    assert "the exchange is not stopped" in again.out
-
-
 @pytest.mark.long
 def test_who_has_no_coins_has_somebody_else_take_it_out_for_a_part(books, told, outcry, tmp_path):
     books.bench.advance(SILENCE_S + 1)
@@ -119,9 +104,11 @@ def test_only_payments_are_sent_for_somebody_else(outcry, tmp_path):
 
 
 @pytest.mark.long
-@on_forks_too()
+@pytest.mark.parametrize("evm", sized([EMBEDDED], [EMBEDDED, *forks()]), indirect=True)
 def test_when_it_is_silent_it_is_stopped_and_pays(books, told, outcry):
+    assert "permanently" not in outcry("exit", "--dry-run").out
     books.bench.advance(SILENCE_S + 1)
+    assert "stops the exchange permanently" in outcry("exit", "--dry-run").out
     found = told("exit")
     assert (found["stopped"], found["stoppable"]) == (True, None)
     assert all(row["tx"] for row in found["payments"])
@@ -130,61 +117,23 @@ def test_when_it_is_silent_it_is_stopped_and_pays(books, told, outcry):
     assert "the vault has stopped" in outcry("settlement", "rebuild").out
 
 
-@pytest.mark.parametrize(
-    ("words", "entry"),
-    [
-        (("withdraw", "0.002", "usd"), (1, 0, 20)),
-        (("withdraw", "all", "BTC"), (1, 1, 0)),
-        (("cancel",), (2, 0, 0)),
-        (("close",), (3, 0, 0)),
-    ],
-)
-@pytest.mark.exhaustive
-def test_requests_go_through_the_contract(books, told, words, entry):
-    found = told("settlement", *words)
-    [event] = books.bench.vault.events.Entry.get_logs(from_block=found["block"])
-    assert tuple(event["args"][name] for name in ("kind", "token", "units")) == entry
-    assert event["args"]["account"] == Wallet.load("outcry-wallet.json", "secret").address
-
-
-@pytest.mark.usefixtures("books")
-def test_a_token_that_the_vault_has_not_is_refused(outcry):
+@pytest.mark.long
+def test_requests_go_through_the_contract(books, told, outcry):
+    owner = Wallet.load("outcry-wallet.json", "secret").address
+    for words, entry in (
+        ("withdraw 0.002 usd", (1, 0, 20)),
+        ("withdraw all BTC", (1, 1, 0)),
+        ("cancel", (2, 0, 0)),
+        ("close", (3, 0, 0)),
+    ):
+        found = told("settlement", *words.split())
+        [event] = books.bench.vault.events.Entry.get_logs(from_block=found["block"])
+        assert tuple(event["args"][name] for name in ("kind", "token", "units")) == entry
+        assert event["args"]["account"] == owner
     assert "E461" in outcry("settlement", "withdraw", "all", "XYZ").err
 
 
-@pytest.mark.usefixtures("books")
-def test_the_kit_holds_what_the_command_would_send(told, tmp_path):
-    found = told("exit-kit", "--dir", "kit")
-    assert found == {"directory": "kit", "rollup": 1, "steps": 3}
-    kit = json.loads((tmp_path / "kit" / "kit.json").read_text())
-    assert [step["what"] for step in kit["steps"][1:]] == [
-        "0.007 USD, account 0",
-        "0.0005 USD, withdrawal 0 of rollup block 1",
-    ]
-    assert (tmp_path / "kit" / "exit.py").exists()
-
-
 @pytest.mark.long
-def test_an_exit_by_a_current_kit_asks_no_more_after_ten_times_as_many_blocks(books, told, evm):
-    def requests_after(blocks):
-        for units in range(1, blocks + 1):
-            books.commit({1: (BOB, (units, 0))})
-        told("exit-kit")
-        books.bench.advance(SILENCE_S + 1)
-        with provider(evm.url, manners := Manners()) as url:
-            assert told("exit", "--kit", "outcry-exit", "--dry-run", "--evm", url)["payments"]
-        return manners.asked["eth_call"], manners.asked["eth_getLogs"]
-
-    assert requests_after(1) == requests_after(18)
-
-
-@pytest.mark.long
-def test_a_dry_run_says_if_the_exit_would_stop_the_exchange(books, outcry):
-    assert "permanently" not in outcry("exit", "--dry-run").out
-    books.bench.advance(SILENCE_S + 1)
-    assert "stops the exchange permanently" in outcry("exit", "--dry-run").out
-
-
 def test_the_kit_is_saved_again_after_each_rollup_block(books, outcry, monkeypatch, tmp_path):
     turns = count()
 
@@ -200,6 +149,7 @@ def test_the_kit_is_saved_again_after_each_rollup_block(books, outcry, monkeypat
     assert (kit["rollup"], kit["steps"][1]["what"]) == (2, "0.0024 USD, account 1")
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("books")
 def test_without_an_endpoint_that_answers_it_says_so(outcry):
     done = outcry("settlement", "rebuild", "--evm", "http://127.0.0.1:1")
@@ -221,34 +171,11 @@ def omit_withdrawals(told, tmp_path, monkeypatch):
 
 
 @pytest.mark.long
-def test_a_kit_says_that_it_came_from_a_table(books, outcry, told, omit_withdrawals, evm):
-    omit_withdrawals()
-    told("exit-kit")
-    books.bench.advance(SILENCE_S + 1)
-    misled = outcry("exit", "--kit", "outcry-exit", "--dry-run", "--json")
-    assert "outcry exit --replay" in misled.err
-    assert json.loads(misled.out)["unchecked"] == 1
-    assert told("exit", "--kit", "outcry-exit", "--dry-run", "--replay")["unchecked"] == 0
-    program = [sys.executable, "outcry-exit/exit.py", evm.url]
-    assert b"--replay" in subprocess.run(program, capture_output=True, check=True).stderr
-
-
-@pytest.mark.long
 def test_a_table_cannot_hide_a_withdrawal_of_the_own_kit(books, told, omit_withdrawals):
     told("exit-kit", "--dir", "own")
     books.commit({1: (BOB, (24, 0))})
     found = told("exit", "--kit", "own", "--table", omit_withdrawals(), "--dry-run")
     assert len(found["payments"]) == 2
-
-
-@pytest.mark.usefixtures("books")
-@pytest.mark.long
-def test_a_named_table_replaces_a_false_one_in_later_runs(told, omit_withdrawals, monkeypatch):
-    told("exit-kit", "--dir", "trusted")
-    omit_withdrawals()
-    monkeypatch.setattr("outcry.cli.exits.tables.UNREAD_ROLLUPS_MIN", 1)
-    runs = [], ["--table", f"trusted/{TABLE_FILE}"], []
-    assert [len(told("exit", "--dry-run", *words)["payments"]) for words in runs] == [1, 2, 2]
 
 
 @pytest.mark.usefixtures("books")

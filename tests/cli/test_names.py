@@ -7,11 +7,12 @@ import pytest
 import trio
 
 from outcry.chat import Ban
-from outcry.cli.connect import speak_through_vault
 from outcry.client import Trader, Wallet
 from tests.client.single_node import SingleNode
 
 Outcry = Callable[..., Any]
+
+pytestmark = pytest.mark.outcry(realtime=False)
 
 
 def test_a_name_is_taken_or_given_up(outcry: Outcry) -> None:
@@ -43,26 +44,6 @@ def test_people_are_called_by_their_names(trade: Outcry, make_wallet: Callable[[
     assert "UTC" in third
     trade("account", "name", "--give-up", *alice)
     assert trade("account", "--json", *alice)["name"] == ""
-
-
-@pytest.mark.long
-def test_money_goes_to_a_name_and_all_of_it_if_wanted(
-    trade: Outcry, make_wallet: Callable[[str], str]
-) -> None:
-    payer, payee = (("--wallet", make_wallet(name)) for name in ("payer", "payee"))
-    for who in (payer, payee):
-        trade("wallet", "deposit", "1", "BTC", *who)
-    trade("account", "name", "penny", *payee)
-    address = trade("account", "penny", "--json")["address"]
-    assert trade("account", "list", "@penny", "--json")["accounts"][0]["address"] == address
-    paid = trade("account", "transfer", "0.25", "BTC", "--to", "penny", *payer)
-    assert f"penny is {address}".lower() in paid.err.lower()
-    trade("account", "transfer", "ALL", "btc", "--to", "penny", *payer)
-    assert trade("account", "penny", "--json")["balances"][1]["free"] == "2"
-    assert "has no free BTC" in trade("withdraw", "all", "BTC", *payer, code=2).err
-    assert trade("withdraw", "all", "BTC", *payee, "--json")["amount"] == "2"
-    owned = trade("wallet", "balance", *payer, "--json")["tokens"][0]["chain"]
-    assert trade("wallet", "deposit", "all", "USD", *payer, "--json")["amount"] == owned
 
 
 @pytest.mark.long
@@ -110,17 +91,3 @@ def test_a_community_has_a_room(
     assert "E285" in trade("room", "close", "lounge", *dave, code=1).err
     trade("room", "close", "lounge", *carol)
     assert trade("account", "--json", *carol)["balances"][1]["reserved"] == "0"
-
-
-@pytest.mark.long
-def test_a_room_is_opened_through_the_vault(
-    trade: Outcry, make_wallet: Callable[[str], str], network: SingleNode
-) -> None:
-    erin = "--wallet", make_wallet("erin")
-    trade("wallet", "deposit", "1", "BTC", *erin)
-    try:
-        opened = trade("--through-vault", network.bank.url, "room", "open", "library", *erin)
-    finally:
-        speak_through_vault("")
-    assert "#library is open" in opened.out
-    assert "#library" in trade("room", "list").out

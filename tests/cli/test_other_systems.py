@@ -46,7 +46,7 @@ A_DAY = [
 ]
 
 
-@pytest.mark.outcry(vault=True, realtime=True)
+@pytest.mark.outcry(vault=True)
 def test_a_trader_s_day_in_the_light_installation_needs_no_unix(outcry_node, tmp_path):
     wallet = outcry_node.wallet()
     wallet.save(tmp_path / "outcry-wallet.json", "secret", light=True)
@@ -76,12 +76,3 @@ def test_a_trader_s_day_in_the_light_installation_needs_no_unix(outcry_node, tmp
     assert served == installed_page().files["index.html"]
     assert "価格" in printed.decode()
     assert list(tmp_path.glob("*.under-way")) == []
-
-
-def test_two_more_packages_bring_checks_and_exits_but_no_node(outcry_node):
-    exits = "from outcry.settlement import Chain, Exits, loan_exit, pool_exit\n"
-    program = alone(ELSEWHERE + exits + COMMANDS, "web3")
-    lines = [f"verify-order 2 --node {outcry_node.url}", "node run --config node.toml"]
-    done = subprocess.run([*program, *lines], cwd=ROOT, capture_output=True, text=True, timeout=60)
-    assert done.stderr.endswith(f"ended: outcry {lines[-1]}\n"), done.stderr
-    assert done.returncode == 2

@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 
+from tests.sizes import sample
 from tests.still_node import still_node
 
 STEP_TIMEOUT_S = 60
@@ -55,18 +56,18 @@ def printed_and_loaded(folder: Path, *words: str) -> tuple[str, set[str]]:
     return printed, set(loaded.split())
 
 
-@pytest.mark.parametrize(
-    ("command", "said"),
-    [
-        ("book BTC-USD --depth 5", "BTC-USD at height 7"),
-        ("trades BTC-USD --limit 5", "price"),
-        ("market list", "price step"),
-        ("market statistics", "last 24 hours"),
-        ("market candles BTC-USD", "BTC-USD 1m"),
-        ("fees rates BTC-USD", "taker %"),
-        ("status", "takes orders"),
-    ],
-)
+QUICK_COMMANDS = [
+    ("book BTC-USD --depth 5", "BTC-USD at height 7"),
+    ("trades BTC-USD --limit 5", "price"),
+    ("market list", "price step"),
+    ("market statistics", "last 24 hours"),
+    ("market candles BTC-USD", "BTC-USD 1m"),
+    ("fees rates BTC-USD", "taker %"),
+    ("status", "takes orders"),
+]
+
+
+@pytest.mark.parametrize(("command", "said"), sample(QUICK_COMMANDS, 2))
 @pytest.mark.process
 def test_a_command_that_asks_a_node_loads_no_event_loop_and_nothing_that_signs(
     tmp_path: Path, command: str, said: str

@@ -10,6 +10,8 @@ from tests.client.single_node import SingleNode
 
 Outcry = Callable[..., Any]
 
+pytestmark = pytest.mark.outcry(realtime=False)
+
 
 @pytest.fixture(autouse=True)
 def _as_before():
@@ -35,6 +37,7 @@ def test_an_owner_trades_without_any_key(
     assert keys == []
 
 
+@pytest.mark.long
 def test_a_subaccount_cannot_speak_there(
     trade: Outcry, make_wallet: Callable[[str], str], network: SingleNode
 ) -> None:

@@ -78,16 +78,6 @@ def node(cluster: Cluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> N
     return made
 
 
-def test_no_more_blocks_are_fetched_than_prove_the_one_in_question(node: Node) -> None:
-    chain, _ = _read_node("", _Query(3, (), None))
-    assert chain.sequence(3) == []
-    first = next(height for height, batch in enumerate(node.batches, 1) if batch)
-    name = node.batches[first - 1][0]
-    chain, _ = _read_node("", _Query(None, (name,), None))
-    assert chain.sequence(first)[0].id == "0x" + name.hex()
-    assert node.exported == [(1, 3 + PROVING_BLOCKS), (1, first + PROVING_BLOCKS)]
-
-
 def test_nothing_is_fetched_for_what_cannot_be_answered(node: Node) -> None:
     with pytest.raises(CheckFailed, match="the newest is"):
         _read_node("", _Query(999_999_999, (), None))

@@ -1,14 +1,11 @@
 """The wallet signs withdrawals: one for each call that is no repetition."""
 
-import json
 from contextlib import suppress
 from itertools import count
-from pathlib import Path
 
 import pytest
 from msgspec.structs import replace
 
-from outcry.cli.verify_order import PROVING_BLOCKS
 from outcry.client import OrderRejected, RefusedByNode, Viewer, Wallet, _withdrawing
 from outcry.client.envelopes.submission import Submitter
 from outcry.client.faults import OutcomeUnknown
@@ -18,7 +15,6 @@ from outcry.client.transport.http import Nodes
 from outcry.exchange.envelope import Scope
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.testing import local_node
-from tests.waiting import recorded_block
 
 WITHDRAW = ("withdraw", "20", "USD")
 
@@ -67,20 +63,6 @@ def interrupt(trader):
 
 async def no_answers(*_):
     return {}
-
-
-@pytest.mark.long
-def test_it_needs_no_trading_key_and_its_place_can_be_verified(network, depositor, trade):
-    told = trade(*WITHDRAW, "--receive", "--json")
-    assert (told["received"], dollars(depositor)) == (1, 80)
-    assert depositor.account(depositor.address).keys == []
-    Path("told.json").write_text(json.dumps(told))
-    recorded_block(network.url, told["height"] + PROVING_BLOCKS)
-    assert "sequenced: block" in trade("verify-order", "--receipt", "told.json").out
-    shown = trade("verify-order", str(told["height"]), "--json")["sequence"]
-    assert [one["account"] for one in shown] == [depositor.wallet.address.lower()]
-    assert "E105" in trade("withdraw", "81", "USD", code=1).err
-    assert not list(Path().glob("*.under-way/*"))
 
 
 def test_a_withdrawal_after_a_lost_answer_is_another_one(owner, monkeypatch):

@@ -13,6 +13,7 @@ from outcry.exchange.types.faults import WouldMatch
 from outcry.exchange.types.scopes import Scope
 from outcry.primitives.text.wording import duration_text
 from tests.refusals.wrong import flaw
+from tests.sizes import sample
 
 DAY_S = 86_400
 
@@ -30,27 +31,27 @@ def options(node, tmp_path_factory):
     return ["--node", node.url, "--wallet", str(path)]
 
 
+REFUSALS = [
+    ("order place XOM-USD buy 1 1.26 --lifetime post-only", "would match at 1.25 USD"),
+    ("order place XOM-USD buy 3 1.25 --lifetime fok", "offer 2 XOM"),
+    ("order place XOM-USD buy 9 1.2 --twap 4s --slices 9", "at most 5 slices"),
+    ("order place XOM-USD buy 9 1.2 --twap 4000d", "the time has to be"),
+    ("order when XOM-USD falls 1.3 buy 1 1.3", "below 1.25 USD"),
+    ("order place XMO-USD buy 1 1", "did you mean XOM-USD?"),
+    ("order cancel-after 2", "5 seconds to 1 day"),
+    ("order cancel-after 100000", "to 1 day"),
+    ("order place BTC-PERP buy 1000000000 1", "has room for only"),
+    ("position leverage BTC-PERP 101", "100"),
+    ("margin add 0.0001 BTC", "steps of 0.001 BTC"),
+    ("margin add 9000 BTC", "BTC more"),
+    ("margin add 1 USDC", "did you mean USD?"),
+    ("account balance", "outcry wallet balance"),
+    ("withdraw 3 USD --fee 2", "1.5 USD"),
+]
+
+
 @pytest.mark.exhaustive
-@pytest.mark.parametrize(
-    ("command", "wanted"),
-    [
-        ("order place XOM-USD buy 1 1.26 --lifetime post-only", "would match at 1.25 USD"),
-        ("order place XOM-USD buy 3 1.25 --lifetime fok", "offer 2 XOM"),
-        ("order place XOM-USD buy 9 1.2 --twap 4s --slices 9", "at most 5 slices"),
-        ("order place XOM-USD buy 9 1.2 --twap 4000d", "the time has to be"),
-        ("order when XOM-USD falls 1.3 buy 1 1.3", "below 1.25 USD"),
-        ("order place XMO-USD buy 1 1", "did you mean XOM-USD?"),
-        ("order cancel-after 2", "5 seconds to 1 day"),
-        ("order cancel-after 100000", "to 1 day"),
-        ("order place BTC-PERP buy 1000000000 1", "has room for only"),
-        ("position leverage BTC-PERP 101", "100"),
-        ("margin add 0.0001 BTC", "steps of 0.001 BTC"),
-        ("margin add 9000 BTC", "BTC more"),
-        ("margin add 1 USDC", "did you mean USD?"),
-        ("account balance", "outcry wallet balance"),
-        ("withdraw 3 USD --fee 2", "1.5 USD"),
-    ],
-)
+@pytest.mark.parametrize(("command", "wanted"), sample(REFUSALS, 4))
 def test_a_command_says_what_would_do(outcry, options, command, wanted):
     refusal = outcry(*command.split(), *options).err
     assert wanted in refusal

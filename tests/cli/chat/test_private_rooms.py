@@ -17,7 +17,7 @@ from tests.client.single_node import SingleNode
 WAIT_S = 60
 Do = Callable[..., Any]
 
-pytestmark = pytest.mark.usefixtures("_cheap_stamps")
+pytestmark = [pytest.mark.usefixtures("_cheap_stamps"), pytest.mark.outcry(realtime=False)]
 
 
 @pytest.fixture

@@ -3,17 +3,15 @@
 import pytest
 
 from outcry.settlement.faults import ChainContradiction
+from tests.sizes import sized
 
+EMBEDDED = pytest.param(None, id="embedded")
 # Of the later forks it asks for more gas. `tests.settlement.forks` runs the vault on both.
+AMSTERDAM = pytest.param(
+    "amsterdam", id="ethereumjs-amsterdam", marks=pytest.mark.extras("ethereumjs")
+)
 on_amsterdam_too = pytest.mark.parametrize(
-    "evm",
-    [
-        pytest.param(None, id="embedded"),
-        pytest.param(
-            "amsterdam", id="ethereumjs-amsterdam", marks=pytest.mark.extras("ethereumjs")
-        ),
-    ],
-    indirect=True,
+    "evm", sized([EMBEDDED], [EMBEDDED, AMSTERDAM]), indirect=True
 )
 
 

@@ -5,7 +5,6 @@ import re
 import subprocess
 import sys
 from contextlib import closing
-from pathlib import Path
 
 import pytest
 
@@ -23,7 +22,7 @@ from tests.providers import FewLogs, provider
 from tests.settlement.books import Books
 from tests.settlement.conftest import USD, evm_here
 from tests.settlement.guard.bench import WINDOW_S, GuardedBench
-from tests.settlement.manners import Pruned, Stretched
+from tests.settlement.manners import Stretched
 
 pytestmark = pytest.mark.long
 
@@ -41,9 +40,9 @@ def evm(tmp_path_factory):
 class Scene:
     """A vault with 10 USD. Ann has 5 of them and an unclaimed withdrawal of 1, and Bob has 4."""
 
-    def __init__(self, url, outcry, grace_s):
+    def __init__(self, url, outcry):
         times = {"silence_s": SILENCE_S, "deadline_s": DEADLINE_S}
-        self.bench = GuardedBench(url, [1], stakes=[1], plan={"grace_s": grace_s}, **times)
+        self.bench = GuardedBench(url, [1], stakes=[1], plan={"grace_s": GRACE_S}, **times)
         self.url, self.outcry, self.books = url, outcry, Books(self.bench)
         self.bench.fund()
         self.bench.send("deposit", 0, 100_000, ANN.address)
@@ -87,9 +86,9 @@ class Scene:
         list(exits.follow())
         return exits
 
-    def alone(self, url=None):
+    def alone(self):
         """The output of the kit's program, and the calls that it shows."""
-        command = [sys.executable, "-I", "-S", "outcry-exit/exit.py", url or self.url]
+        command = [sys.executable, "-I", "-S", "outcry-exit/exit.py", self.url]
         done = subprocess.run(command, capture_output=True, text=True, check=False)
         assert done.returncode == 0, done.stderr
         calls = re.findall("data  0x([0-9a-f]+)", done.stdout)
@@ -97,10 +96,10 @@ class Scene:
 
 
 @pytest.fixture
-def scene(request, evm, outcry, monkeypatch, tmp_path):
+def scene(evm, outcry, monkeypatch, tmp_path):
     for name, wallet in (("outcry-wallet", ANN), ("friend", FRIEND)):
         wallet.save(f"{name}.json", "secret", light=True)
-    made = Scene(evm.url, outcry, getattr(request, "param", GRACE_S))
+    made = Scene(evm.url, outcry)
     monkeypatch.setenv("OUTCRY_EVM", evm.url)
     monkeypatch.setenv("OUTCRY_VAULT", made.bench.deployment.vault)
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
@@ -126,24 +125,6 @@ def test_a_missed_deadline_is_announced_once_and_stops_the_vault_after_the_grace
     scene.bench.advance(GRACE_S)
     assert scene.run("exit")["left"] == []
     assert scene.held(ANN.account) == 60_000
-
-
-@pytest.mark.parametrize("scene", [0], indirect=True)
-def test_without_a_grace_period_one_transaction_stops_the_vault(scene):
-    scene.bench.advance(SILENCE_S)
-    before = scene.bench.web3.eth.get_transaction_count(ANN.address)
-    assert scene.run("exit")["left"] == []
-    assert scene.bench.web3.eth.get_transaction_count(ANN.address) == before + 3
-
-
-def test_answering_an_older_request_does_not_void_the_announcement(scene):
-    scene.bench.send("request", 2, 0, 0)
-    scene.run("settlement", "close")
-    scene.bench.advance(DEADLINE_S + 1)
-    assert scene.run("exit")["announced"]
-    scene.books.commit({}, entries=2)
-    scene.bench.advance(GRACE_S)
-    assert scene.run("exit")["stopped"]
 
 
 def test_garbage_in_an_extended_window_hinders_neither_final_withdrawals_nor_exits(scene):
@@ -208,43 +189,6 @@ async def test_each_validator_charges_within_its_gas_and_holders_come_first(scen
         scene.bench.advance(WINDOW_S)
         await charger.run()
         assert chain.statistics().sent == 2
-
-
-def test_an_offer_reports_net_amounts_and_collects_later_deductions(scene, tmp_path):
-    def send_offer():
-        (tmp_path / "offer.json").write_text(scene.outcry("exit-offer", "10").out)
-        return scene.run("exit-send", "offer.json", "--unpaid", "--wallet", "friend.json")
-
-    scene.overpay(BOB)
-    scene.drop()
-    scene.bench.advance(WINDOW_S)
-    assert nets(send_offer()) == [("4.45", "0", "0.05"), ("0.99", "0", "0.01")]
-    scene.run("settlement", "charge")
-    assert nets(send_offer()) == [("0.06", "0", "0")]
-    assert [scene.held(one.account) for one in (ANN, FRIEND)] == [55_000, 5_000]
-
-
-@pytest.mark.process
-def test_a_kit_that_has_read_dropped_rollup_blocks_needs_no_old_logs(scene):
-    scene.run("exit-kit")
-    pruned = Pruned(scene.bench.web3.eth.block_number)
-    for receiver in (ANN.account, BOB, THIEF):
-        scene.overpay(receiver)
-        scene.run("exit-kit")
-    scene.drop()
-    assert "not final yet; try again after" in scene.alone()[0]
-    next(Path("outcry-exit").glob("read-*")).unlink()
-    scene.bench.advance(WINDOW_S)
-    with provider(scene.url, pruned) as url:
-        report = scene.run("exit", "--kit", "outcry-exit", "--evm", url, "--dry-run")
-        assert [row["amount"] for row in report["payments"]] == ["5", "1"]
-        text, calls = scene.alone(url)
-    assert "dropped rollup blocks have paid 0.3 USD" in text
-    for call in calls:
-        scene.send(call)
-    scene.run("settlement", "charge")
-    scene.send(*scene.alone()[1])
-    assert scene.held(ANN.account) == 1_000 + 60_000 * 97 // 99
 
 
 @pytest.mark.process

@@ -35,6 +35,7 @@ class Ending:
         self._rollup = str(trader.withdrawals()[0].rollup)
 
     def stop_vault(self):
+        self.last_free = self.dollars()["free"]
         options = "--config", self._config, "--wallet", "operator.json", "--yes"
         assert "has ended" in self.outcry("settlement", "confirm", self._rollup, *options).out
         wait_until(lambda: self.node.advance(1) or self.node._validator.node.anchor.is_stopped)
@@ -61,11 +62,12 @@ def ending(outcry, tmp_path, monkeypatch):
             yield Ending(node, tmp_path / "net", outcry, trader)
 
 
-def test_money_that_an_exit_has_paid_is_no_longer_shown_in_the_exchange(ending):
-    evm, last = ("--evm", ending.node.evm), ending.dollars()["free"]
-    ending.stop_vault()
+def check_balances_after_an_exit(ending):
+    """Money that an exit has paid is no longer shown in the exchange."""
+    evm = "--evm", ending.node.evm
     before = ending.dollars(*evm)
-    assert (before["free"], before["at_end"], before["exited"]) == ("0", last, False)
+    assert (before["free"], before["exited"]) == ("0", False)
+    assert before["at_end"] == ending.last_free
     skip_on_chain(ending.node, 86_400)  # the vault holds payments back for a while
     done = ending.outcry("exit", *evm, "--vault", f"0x{ending.node.genesis.vault.hex()}")
     assert done.code == 0, done.err
@@ -80,7 +82,7 @@ def test_money_that_an_exit_has_paid_is_no_longer_shown_in_the_exchange(ending):
         assert "outcry exit" in ending.outcry("account", command).out
 
 
-def test_withdrawing_everything_keeps_its_report_if_the_vault_stops(ending, monkeypatch):
+def test_reports_stay_true_if_the_vault_stops_while_everything_is_withdrawn(ending, monkeypatch):
     trader, carry_out = ending.trader, Unwinding.carry_out
     trader.confirm(trader.buy("XOM-USD", size="10", price="1"))
     plan, halfway = trader.plan_withdraw_all(), threading.Barrier(2, timeout=WAIT_S)
@@ -108,3 +110,4 @@ def test_withdrawing_everything_keeps_its_report_if_the_vault_stops(ending, monk
     done = ending.outcry("withdraw", "all", "--yes")
     assert (done.code, "outcry exit --dry-run" in done.out) == (1, True)
     assert "repeat" not in done.out + done.err
+    check_balances_after_an_exit(ending)

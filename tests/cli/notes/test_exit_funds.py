@@ -16,10 +16,12 @@ from outcry.primitives.notes.development import development_keys
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import dev_key
 from outcry.settlement.funds import factory_creation
+from tests.cli.exits.chains import on_amsterdam_too
 from tests.features.funds.rules.world import FUND, SHARES, FundWorld
 from tests.settlement.books import Books
 from tests.settlement.conftest import Bench, evm_here
 from tests.settlement.ending import PLANS
+from tests.sizes import sample
 
 SILENCE_S = 1_000
 ANN, FRIEND = (Wallet.from_hex(dev_key(number).hex()) for number in (4, 5))
@@ -38,9 +40,9 @@ class EndedWorld(FundWorld):
     Ann and Bob each hold half of the shares. No validator has registered them, nor a later token.
     """
 
-    def __init__(self, url, kind=Bench):
+    def __init__(self, url):
         plans = PLANS[2], PLANS[0], PLANS[1]
-        self.bench = bench = kind(url, [1], plans, silence_s=SILENCE_S, deadline_s=SILENCE_S)
+        self.bench = bench = Bench(url, [1], plans, silence_s=SILENCE_S, deadline_s=SILENCE_S)
         self.books, self.vault = Books(bench), bench.deployment.vault_bytes
         factory = bench.mined(bench.sender.submit(None, factory_creation(self.vault))).contract
         super().__init__(keys=development_keys(), factory=factory)
@@ -79,16 +81,8 @@ class EndedWorld(FundWorld):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    ("evm", "first"),
-    [
-        pytest.param(None, "friend", id="embedded"),
-        pytest.param(
-            "amsterdam", "holder", id="ethereumjs-amsterdam", marks=pytest.mark.extras("ethereumjs")
-        ),
-    ],
-    indirect=["evm"],
-)
+@on_amsterdam_too
+@pytest.mark.parametrize("first", sample(["friend", "holder"], 1))
 def test_holders_leave_by_a_kit_or_a_friend_and_the_vault_ends_at_zero(
     evm, first, outcry, monkeypatch, tmp_path
 ):

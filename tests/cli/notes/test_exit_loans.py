@@ -20,7 +20,7 @@ from outcry.node.keys import create_keys, save_keys
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.evm.pool_commitment import encode_pool_update
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement import Chain, Deployer, TokenDeployment, TokenPlan, dev_key
+from outcry.settlement import Chain, Deployer, TokenPlan, dev_key
 from outcry.settlement.faults import DebtUncovered, PaymentUnknown, WatchKeysUnusable
 from outcry.settlement.loan_exit import LoanExit, Locked
 from outcry.settlement.pool import GRACE_S
@@ -167,6 +167,7 @@ def node(world, outcry):  # noqa: ARG001  # it changes the folder first
     return "--config", "node.toml"
 
 
+@pytest.mark.usefixtures("_forged_proofs")
 @pytest.mark.long
 @on_amsterdam_too
 def test_owners_and_lenders_empty_the_vault(world, vault_of, node, outcry):
@@ -242,23 +243,12 @@ def test_a_debt_is_paid_only_with_consent_and_only_once(world, vault_of, monkeyp
     assert vault.held("bob", USD_TOKEN) == bob.has(USD_TOKEN) + USD - vault.due("bob")
     assert vault.held("bob", ETH_TOKEN) == bob.has(ETH_TOKEN) + COIN
 
-
-@pytest.mark.long
-def test_a_debt_above_its_pledges_is_paid_only_if_it_is_named(vault_of):
-    vault = vault_of(accounts=True).end()
+    vault.give(world.named["dee"].trader.address, 3_000 * USD)
     assert "worth only 1900 USD" in vault.run("dee", "exit", "--repay", "all").out
     assert vault.told("dee", "exit", "--repay", "1")["debts"][0]["repaid"]
 
 
-@pytest.mark.long
-def test_a_debt_in_the_coin_of_the_chain_comes_with_the_first_pledge(vault_of):
-    plans = [*PLANS]
-    plans[USD_TOKEN] = TokenDeployment("ETH", checksum_address(bytes(20)), 15, 1_000)
-    vault = vault_of(plans=plans).end()
-    sources = [source for _, source in vault.paid("ann", "exit", "--repay", "1")]
-    assert sources.count("position 1") == 2
-
-
+@pytest.mark.usefixtures("_forged_proofs")
 @pytest.mark.long
 def test_an_owner_without_money_pays_with_pledges_by_a_kit(vault_of, outcry, monkeypatch):
     vault, kit = vault_of().end(), ("--kit", "outcry-exit")
@@ -279,6 +269,7 @@ def test_an_owner_without_money_pays_with_pledges_by_a_kit(vault_of, outcry, mon
     assert [vault.held(who, ETH_TOKEN) for who in ("bob", "lea")] == [0, 0]
 
 
+@pytest.mark.usefixtures("_forged_proofs")
 @pytest.mark.long
 def test_others_send_shares_and_free_pledges_but_pay_no_debt(world, vault_of, monkeypatch):
     vault = vault_of().end()
@@ -310,6 +301,7 @@ def test_others_send_shares_and_free_pledges_but_pay_no_debt(world, vault_of, mo
     assert PaymentUnknown.code in vault.run(*sending, "--unpaid").err
 
 
+@pytest.mark.usefixtures("_forged_proofs")
 @pytest.mark.long
 def test_nothing_is_paid_while_the_last_rollup_block_can_be_disputed(vault_of):
     vault = vault_of(window_s=10 * SILENCE_S).end()

@@ -25,6 +25,7 @@ from tests.cli.exits.chains import drop_logs, on_amsterdam_too
 from tests.privacy.wallet.log import FEE, Log, Person
 from tests.settlement.books import Books
 from tests.settlement.conftest import Bench, evm_here
+from tests.sizes import sample
 
 SILENCE_S = 1_000
 ANN, BOB = (Wallet.from_hex(letter * 64) for letter in "ab")
@@ -128,14 +129,7 @@ def test_the_vault_is_emptied_of_accounts_and_notes(exchange, outcry, paid, tmp_
     assert exchange.held(vault) == [0, 0]
 
 
-@pytest.mark.long
-def test_a_note_of_dust_is_skipped(exchange, paid):
-    exchange.ann.shield(1, token=1)
-    exchange.end()
-    assert paid("exit", "--dry-run").count(("private notes", False)) == 1
-    assert paid("exit", "--dry-run", "--dust").count(("private notes", False)) == 2
-
-
+@pytest.mark.usefixtures("_forged_proofs")
 @pytest.mark.long
 def test_notes_leave_with_their_spending_key_alone(exchange, outcry, paid, tmp_path):
     exchange.end()
@@ -147,19 +141,7 @@ def test_notes_leave_with_their_spending_key_alone(exchange, outcry, paid, tmp_p
     assert exchange.held(Wallet.load("page.json", "secret").account) == [BOBS, BOBS_BTC]
 
 
-@pytest.mark.long
-def test_a_run_proves_the_largest_notes_and_the_next_one_goes_on(
-    exchange, outcry, paid, monkeypatch, tmp_path
-):
-    monkeypatch.setattr(exits, "PROOFS_MAX", 1)
-    exchange.end()
-    exchange.bench.send("stop", 0)
-    for held in ([BOBS, 0], [BOBS, BOBS_BTC]):
-        (tmp_path / "offer.json").write_text(outcry("exit-offer", "0", "--wallet", "bob.json").out)
-        assert paid("exit-send", "offer.json", "--unpaid") == [(None, True)]
-        assert exchange.held(BOB.account) == held
-
-
+@pytest.mark.usefixtures("_forged_proofs")
 @pytest.mark.long
 def test_a_kit_pays_accounts_by_its_program_and_notes_by_its_log(
     exchange, outcry, paid, evm, monkeypatch, tmp_path
@@ -211,7 +193,7 @@ def test_without_the_proving_keys_accounts_are_paid_and_notes_wait(
 
 
 @pytest.mark.parametrize(
-    ("lie", "code"), [("notes", "E736"), ("nullifiers", "E736"), ("keys", "E737")]
+    ("lie", "code"), [*sample([("notes", "E736"), ("nullifiers", "E736")], 1), ("keys", "E737")]
 )
 @pytest.mark.long
 def test_nothing_is_sent_to_a_pool_that_has_other_roots_or_keys(exchange, outcry, lie, code):

@@ -2,12 +2,15 @@
 
 import json
 
+import pytest
+
 from outcry.primitives.secp256k1 import checksum_address
 from tests.client.notes.shared import _net, _shared_pool  # noqa: F401
 
 SHOWN = ("type", "received", "sent", "fee", "reference")
 
 
+@pytest.mark.long
 def test_shielding_unshielding_and_a_carriers_fee_have_lines(net, outcry, monkeypatch):
     def exported(address):
         done = outcry("export", address, "--json")

@@ -6,9 +6,7 @@ import httpx
 import pytest
 import trio
 
-from outcry.client import Viewer, Wallet
-from outcry.devnet.plan import Plan
-from outcry.devnet.traders import open_traders
+from outcry.client.synchronous import Viewer
 from outcry.features.notes.client.faults import (
     AmountUnfit,
     NoSuchPosition,
@@ -19,57 +17,44 @@ from outcry.features.notes.client.faults import (
 from outcry.features.notes.client.relayers import NodeRelayer
 from outcry.node.api.application import DOCUMENT
 from outcry.node.api.route import JSON
-from tests.devnet.conftest import new_cluster
-from tests.devnet.scenarios import ETH, move, until
-from tests.devnet.test_joining import quiet
 from tests.node.api.api_promise import LOAN_PATHS, breaches
+from tests.waiting import wait_until
 
 pytestmark = [pytest.mark.process, pytest.mark.usefixtures("_forged_proofs")]
 
 
 @pytest.fixture
-def cluster(tmp_path_factory):
-    with new_cluster(tmp_path_factory) as made:
-        made.prepare(Plan(validators=1, traders=0))
-        with (made.layout.node("v0") / "config.toml").open("a") as file:
-            file.write("[timing]\nidle_interval_ms = 10\n")  # so that signatures come sooner
-        made.start_nodes()
-        made.wait_all()
-        yield made
+def run(outcry_node, command, monkeypatch):
+    """The command for a wallet that has USD and ETH.
 
-
-@pytest.fixture
-def run(cluster, command, monkeypatch):
-    """The command for a wallet that has USD and ETH."""
-    monkeypatch.setenv("OUTCRY_NODE", cluster.node("v0").api)
-
-    async def fund():
-        async with open_traders(cluster, {"alice": [1, 2]}, quiet) as (trader,):
-            await move(cluster, trader, ETH, "3000")
-            return trader.wallet
-
+    The node's clock stands, so it never falls behind its own blocks and stops carrying proofs.
+    """
+    monkeypatch.setenv("OUTCRY_NODE", outcry_node.url)
     assert command("lend status --json")["yours"] is None
-    Wallet.from_hex(trio.run(fund).evm.secret.hex()).save(
-        "outcry-wallet.json", "secret", light=True
-    )
+    outcry_node.set_price("ETH", 3_000)
+    outcry_node.wallet(USD=100_000, ETH=10).save("outcry-wallet.json", "secret", light=True)
+    command("wallet authorize")
     return command
 
 
-async def liquidated(cluster, price):
-    async with Viewer.connect(cluster.node("v0").api) as viewer:
-        await move(cluster, viewer, ETH, price)
-        await until(viewer.loans.rounds, lambda rounds: rounds and rounds[0].sale)
+def advance_until(node, find):
+    """Let time pass until `find(viewer)` is true."""
+    with Viewer.connect(node.url) as viewer:
+        wait_until(lambda: node.advance(1) or find(viewer))
+
+
+async def liquidate(node, price):
+    def is_sold(viewer):
+        return any(one.sale for one in viewer.loans.rounds())
+
+    node.set_price("ETH", price)
+    await trio.to_thread.run_sync(advance_until, node, is_sold)
 
 
 def check_shape(url, path):
     declared = DOCUMENT["paths"][path]["get"]["responses"]["200"]["content"][JSON]["schema"]
     told = httpx.get(url + path, trust_env=False).json()
     assert list(breaches(declared, told, DOCUMENT["components"]["schemas"])) == []
-
-
-async def calm(cluster):
-    async with Viewer.connect(cluster.node("v0").api) as viewer:
-        await until(viewer.loans, lambda loans: not loans.are_lenders_waiting)
 
 
 def after_its_first_proof(monkeypatch, then):
@@ -108,7 +93,7 @@ REFUSED_WITH_ONE_ETHER = (
 )
 
 
-def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypatch):
+def test_money_is_lent_borrowed_liquidated_and_taken_back(outcry_node, run, monkeypatch):
     run("private shield 3 ETH")
     refused(run, "loan open", NotOpened, "nobody has lent")
     refused(run, "lend redeem all", AmountUnfit, "lent nothing")
@@ -139,7 +124,7 @@ def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypa
 
     run("loan bid ETH 5000 --discount 2%")
     assert run("loan bids --json")["bids"][0]["discount_percent"] == 2
-    after_its_first_proof(monkeypatch, partial(liquidated, cluster, "1500"))
+    after_its_first_proof(monkeypatch, partial(liquidate, outcry_node, 1_500))
     refused(run, "loan repay 30", Overtaken)
     assert "1, disclosed" in run("loan rounds").out
     (held,) = run("loan rounds --json")["rounds"]
@@ -150,7 +135,7 @@ def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypa
     assert float(held["sale"]["lenders_loss"]) == pytest.approx(1_680 - 1_470, abs=0.01)
     assert "once" in run("loan list").out
     for path in LOAN_PATHS:
-        check_shape(cluster.node("v0").api, path)
+        check_shape(outcry_node.url, path)
     assert run("loan rounds --before 1 --json")["rounds"] == []
 
     run("loan add 1 ETH")
@@ -160,7 +145,7 @@ def test_money_is_lent_borrowed_liquidated_and_taken_back(cluster, run, monkeypa
     run("loan unbid ETH")
     assert run("loan liquidate --json") == {"liquidated": 0}
     assert "SHARES" in run("private balance").out
-    trio.run(calm, cluster)
+    advance_until(outcry_node, lambda viewer: not viewer.loans().are_lenders_waiting)
     yours, redeemed = run("lend status --json")["yours"], run("lend redeem all --json")
     assert len(redeemed["movements"]) == 2  # three notes of shares
     assert float(redeemed["amount"]) == pytest.approx(float(yours), abs=1e-5)

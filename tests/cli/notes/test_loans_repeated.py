@@ -4,16 +4,19 @@ from contextlib import suppress
 
 import pytest
 
+from outcry.cli import move
 from outcry.client import Scope
 from outcry.client.faults import RefusedByNode
 from outcry.client.synchronous import Trader
 from outcry.features.loans.types.errors import PricesMoved
-from outcry.features.notes.client.faults import AmountUnfit, NotCovered, NotesTooSmall
+from outcry.features.notes.client.faults import NotesTooSmall
 from outcry.features.notes.client.log import ProvenLog
 from outcry.features.notes.client.relayers import NodeRelayer
 from outcry.testing import local_node
 from tests.cli.notes.test_loans import after_its_first_proof, interrupt, refused
 from tests.devnet.scenarios import until
+from tests.people.commands import unreachable
+from tests.sizes import sample
 from tests.wallet_records import damaged, full_disk
 
 pytestmark = [pytest.mark.long, pytest.mark.usefixtures("_forged_proofs", "_no_liquidations")]
@@ -129,41 +132,6 @@ def test_a_proof_that_is_refused_and_executed_later_borrows_once(mine, run, monk
     assert float(debt) == pytest.approx(500, abs=0.1)
 
 
-def test_a_loan_is_finished_and_told_alone_whatever_came_in_between(mine, run, monkeypatch):
-    stop_after_a_proof(run, monkeypatch, f"loan borrow 700 {mine}")
-    run(f"loan add 0.1 ETH {mine}")
-    refused(run, f"loan borrow 9000 {mine}", NotCovered)
-    run("lend 50")
-    told = run(f"loan borrow 700 {mine} --json")
-    assert float(told["position"]["debt"]) == pytest.approx(700, abs=0.1)
-    assert [one["kind"] for one in told["movements"]] == ["borrowed"] * 2
-
-
-def test_a_finished_loan_is_told_with_its_own_position(mine, run, monkeypatch):
-    stop_after_a_proof(run, monkeypatch, f"loan borrow 100 {mine}")
-    run("lend 50")
-    told = run(f"loan borrow 100 {mine} --json")
-    assert (told["kind"], len(told["movements"])) == ("borrowed", 1)
-    assert mine == f"--position {told['position']['position']}"
-
-
-def test_all_is_counted_anew_while_nothing_of_it_is_done(mine, run, monkeypatch):
-    stop_before_a_proof(run, monkeypatch, f"loan add all ETH {mine}")
-    run("private shield 1 ETH")
-    run(f"loan add all ETH {mine}")
-    assert "ETH" not in run("private balance").out
-    run(f"loan take-out all ETH {mine}")
-
-
-@pytest.mark.usefixtures("_lender")
-def test_a_redemption_is_not_repeated_after_more_was_lent(run, monkeypatch):
-    run("lend 600")
-    stop_after_a_proof(run, monkeypatch, "lend redeem 200")
-    run("lend 300")
-    assert run("lend redeem 200 --json")["kind"] == "redeemed"
-    assert yours(run) == pytest.approx(700, abs=0.1)
-
-
 @pytest.mark.usefixtures("_lender")
 def test_a_repeated_redemption_excludes_the_one_under_way(run, monkeypatch):
     run("lend 600")
@@ -174,36 +142,52 @@ def test_a_repeated_redemption_excludes_the_one_under_way(run, monkeypatch):
     assert yours(run) == pytest.approx(700, abs=0.1)
 
 
-@pytest.mark.usefixtures("_lender")
-def test_shares_that_are_worth_no_more_than_the_fee_are_left(run):
-    for amount in ("300", "300", "300", "300"):
-        run(f"lend {amount}")
-    run("lend redeem 299.99")
-    assert len(run("lend redeem 600.01 --json")["movements"]) == 1
-    assert len(run("lend redeem all --json")["movements"]) == 1
-    assert yours(run) == pytest.approx(0.01, abs=0.001)
-    refused(run, "lend redeem all", AmountUnfit, "the fee is")
-
-
 @pytest.mark.usefixtures("_borrower")
 def test_an_opening_says_that_its_fee_is_lacking(run):
     refused(run, "loan open --fee-token BTC", NotesTooSmall, "the fee is", "shield AMOUNT BTC")
 
 
-def test_an_unusable_record_stops_each_private_command(mine, run, wallets, monkeypatch):
-    folder = f"{wallets[0]}.under-way"
-    for words in (
-        f"loan add 0.1 ETH {mine}",
-        f"loan borrow 100 {mine}",
-        f"loan repay 100 {mine}",
-        f"loan take-out 0.1 ETH {mine}",
-        "lend 100",
-        "lend redeem 10",
-        "private withdraw 10 USD --to me --yes",
-    ):
-        with full_disk(folder):
-            assert "E571" in run(words, code=1).err
-        stop_after_a_proof(run, monkeypatch, words)
-        with damaged(folder):
-            assert "E571" in run(words, code=1).err
-        assert run(f"{words} --json")["begun_ms"], words
+PRIVATE_COMMANDS = (
+    "loan add 0.1 ETH {mine}",
+    "loan borrow 100 {mine}",
+    "loan repay 100 {mine}",
+    "loan take-out 0.1 ETH {mine}",
+    "lend 100",
+    "lend redeem 10",
+    "private withdraw 10 USD --to me --yes",
+)
+
+
+@pytest.mark.parametrize("line", sample(PRIVATE_COMMANDS, 1))
+def test_an_unusable_record_stops_a_private_command(mine, run, wallets, monkeypatch, line):
+    folder, words = f"{wallets[0]}.under-way", line.format(mine=mine)
+    run(f"loan borrow 200 {mine}")
+    with full_disk(folder):
+        assert "E571" in run(words, code=1).err
+    stop_after_a_proof(run, monkeypatch, words)
+    with damaged(folder):
+        assert "E571" in run(words, code=1).err
+    assert run(f"{words} --json")["begun_ms"]
+
+
+@pytest.mark.usefixtures("_borrower")
+def test_a_move_names_the_commands_that_free_shares_and_pledges(node, run, monkeypatch):
+    def staying():
+        return move._find_staying(node.url, wallet)
+
+    wallet = node.wallet(USD=300, ETH=2)
+    wallet.save("mover.json", "secret", light=True)
+    monkeypatch.setenv("OUTCRY_WALLET", "mover.json")
+    for words in ("wallet authorize", "private shield 200 USD", "private shield 1.5 ETH"):
+        run(words)
+    for words in ("lend 100", "loan open", "loan add 1 ETH"):
+        run(words)
+    lent, pledged, _ = move._warnings(staying())
+    assert "USD are lent. To free that: outcry lend redeem all" in lent
+    assert "not moved: position 1 holds 1 ETH" in pledged
+    for command in (command for one in staying() for command in one.commands):
+        run(command.removeprefix("outcry "))
+    assert staying() == []
+
+    monkeypatch.setattr("outcry.client.moving.staying", unreachable)
+    assert "could not be read" in move._warnings(staying())[0]

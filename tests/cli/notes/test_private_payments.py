@@ -139,6 +139,7 @@ def test_a_payee_goes_on_waiting_while_no_node_answers(private, monkeypatch) -> 
     assert "received 1 USD" in private("receive --wait --wallet bob.json").out
 
 
+@pytest.mark.long
 def test_shielding_warns_without_the_proving_keys(net, private, monkeypatch, tmp_path) -> None:
     file, entries = kept_at(ProvingKeys.development().verifying), net.entries
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))

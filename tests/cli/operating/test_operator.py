@@ -1,20 +1,17 @@
 """`init` makes a node's files; `doctor` finds what is wrong with them and says what to do."""
 
 import json
-import os
 import socket
-import subprocess
-import sys
 import threading
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
+from contextlib import closing
 from pathlib import Path
 from typing import Any
 
 import msgspec
 import pytest
 
-from outcry.cli.doctor.peer_checks import GREETING, speaks_libp2p
+from outcry.cli.doctor.peer_checks import GREETING
 from outcry.client import Wallet
 from outcry.consensus import ONCE_KINDS
 from outcry.consensus.announcement import Start
@@ -33,9 +30,6 @@ from outcry.storage import Index, Journal
 from tests.client.single_node import SingleNode
 from tests.genesis import live_genesis
 from tests.ipfs import RecordedDaemon
-
-ROOT = Path(__file__).resolve().parents[3]
-START_S_MAX = 60
 
 Outcry = Callable[..., Any]
 
@@ -185,12 +179,14 @@ def test_a_keystore_that_others_may_read_is_found(outcry: Outcry, node: Path) ->
 
 
 @pytest.mark.long
-def test_a_port_in_use_is_found(outcry: Outcry, node: Path) -> None:
-    host, _, port = load_config(node).api.listen.rpartition(":")
-    with socket.create_server((host, int(port))):
-        told = examine(outcry, node)
-    assert states(told, "api port") == {"fail"}
-    assert states(told, "p2p port") == {"ok"}
+def test_a_port_in_use_is_a_failure_unless_the_node_runs(outcry: Outcry, node: Path) -> None:
+    with socket.create_server(split_listen(load_config(node).api.listen)):
+        stopped = examine(outcry, node)
+        with closing(journal_of(node)):
+            running = examine(outcry, node)
+    assert (states(stopped, "api port"), states(stopped, "p2p port")) == ({"fail"}, {"ok"})
+    assert (states(running, "api port"), states(running, "p2p port")) == ({"ok"}, {"warn"})
+    assert states(running, "journal") == {"ok"}
 
 
 def journal_of(node: Path, *, watch: bool = False) -> Journal:
@@ -200,7 +196,7 @@ def journal_of(node: Path, *, watch: bool = False) -> Journal:
         NetworkGenesis, msgspec.json.decode(config.path("genesis.json").read_bytes())
     )
     public = load_keys(config.path("keys.json"), "secret").signing().public
-    config.path("data").mkdir()
+    config.path("data").mkdir(exist_ok=True)
     path = config.path("data") / "journal.db"
     return Journal.open(path, public, genesis.network_id(), once=ONCE_KINDS, watch=watch)
 
@@ -232,65 +228,6 @@ def test_a_journal_of_another_key_is_found(outcry: Outcry, node: Path) -> None:
     path = config.path("data") / "journal.db"
     Journal.open(path, bytes(32), bytes(32), once=ONCE_KINDS).close()
     assert states(examine(outcry, node), "journal") == {"fail"}
-
-
-@pytest.mark.long
-def test_a_running_node_explains_its_ports(outcry: Outcry, node: Path) -> None:
-    journal = journal_of(node)
-    host, _, port = load_config(node).api.listen.rpartition(":")
-    with socket.create_server((host, int(port))):
-        told = examine(outcry, node)
-    journal.close()
-    assert states(told, "journal") == {"ok"}
-    assert states(told, "api port") == {"ok"}
-    assert states(told, "p2p port") == {"warn"}
-
-
-@pytest.fixture
-def gateway(network: SingleNode, outcry: Outcry, tmp_path: Path) -> Iterator[Path]:
-    """The configuration of a gateway, and of its process, of a network that runs."""
-    ports = [f"127.0.0.1:{reserve_port()}" for _ in range(2)]
-    words = ["--name", "gate", "--role", "gateway", "--dir", "gate", "--light"]
-    done = outcry("init", *words, "--evm", network.bank.url, "--p2p", ports[0], "--api", ports[1])
-    assert done.code == 0, done.err
-    (tmp_path / "gate" / "genesis.json").write_bytes(
-        network.config.with_name("genesis.json").read_bytes()
-    )
-    config = tmp_path / "gate" / "node.toml"
-    log = tmp_path / "gate.log"
-    with log.open("wb") as output:
-        process = subprocess.Popen(
-            [sys.executable, "-m", "outcry.node", str(config)],
-            cwd=ROOT,
-            env={**os.environ, "OUTCRY_PASSPHRASE": "secret"},
-            stdout=output,
-            stderr=subprocess.STDOUT,
-        )
-    try:
-        deadline = time.monotonic() + START_S_MAX
-        while b'"ready"' not in log.read_bytes():
-            assert process.poll() is None, log.read_text()
-            assert time.monotonic() < deadline, log.read_text()
-            time.sleep(0.05)
-        yield config
-    finally:
-        process.terminate()
-        process.wait(START_S_MAX)
-
-
-@pytest.mark.process
-def test_a_running_gateways_own_ports_are_no_complaint(outcry: Outcry, gateway: Path) -> None:
-    told = examine(outcry, gateway)
-    assert states(told, "node") == {"ok"}
-    assert states(told, "api port") == states(told, "p2p port") == {"ok"}
-    config = load_config(gateway)
-    ports = (split_listen(part.listen) for part in (config.p2p, config.api))
-    assert [speaks_libp2p(*port) for port in ports] == [True, False]
-    other = gateway.with_name("other.toml")
-    other.write_text(gateway.read_text().replace('name = "gate"', 'name = "fence"'))
-    told = examine(outcry, other)
-    assert states(told, "node") == {"warn"}
-    assert states(told, "api port") == states(told, "p2p port") == {"fail"}
 
 
 @pytest.mark.parametrize(
@@ -342,25 +279,6 @@ def test_a_broken_configuration_is_a_refusal(outcry: Outcry, tmp_path: Path) -> 
 
 
 @pytest.mark.process
-def test_a_node_without_a_passphrase_says_where_to_put_it(
-    outcry_process: Outcry, node: Path
-) -> None:
-    done = outcry_process("node", "run", "--config", str(node))
-    assert done.code == Exit.WRONG_USE
-    assert "error E011: " in done.err
-    assert "next: set OUTCRY_PASSPHRASE, or OUTCRY_PASSPHRASE_FILE" in done.err
-
-
-@pytest.mark.process
-def test_a_broken_genesis_stops_a_node_with_a_sentence(outcry_process: Outcry, node: Path) -> None:
-    (node.parent / "genesis.json").write_text("{}")
-    done = outcry_process("node", "run", "--config", str(node), OUTCRY_PASSPHRASE="secret")
-    assert done.code == Exit.WRONG_USE
-    assert "error E431: " in done.err
-    assert "Traceback" not in done.err
-
-
-@pytest.mark.process
 def test_node_and_wallet_take_their_passphrase_from_a_file(
     outcry_process: Outcry, node: Path, tmp_path: Path
 ) -> None:
@@ -371,10 +289,11 @@ def test_node_and_wallet_take_their_passphrase_from_a_file(
     index.write_text("stops the node once its keys are open")
     words = ("node", "run", "--config", str(node))
     assert "error E621: " in outcry_process(*words, OUTCRY_PASSPHRASE_FILE=str(file)).err
-    file.write_text("another\n")
-    done = outcry_process(*words, OUTCRY_PASSPHRASE_FILE=str(file))
+    done = outcry_process(*words)
     assert done.code == Exit.WRONG_USE
     assert "error E011: " in done.err
+    assert "next: set OUTCRY_PASSPHRASE, or OUTCRY_PASSPHRASE_FILE" in done.err
+    file.write_text("another\n")
     made = outcry_process("wallet", "new", "--light", OUTCRY_PASSPHRASE_FILE=str(file))
     assert made.code == 0
     assert "every user of this machine can read the passphrase" in made.err

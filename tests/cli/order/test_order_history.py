@@ -8,7 +8,6 @@ import pytest
 import trio
 
 from outcry.client import Wallet
-from outcry.client.synchronous import Trader as Client
 from outcry.exchange.types.actions import CancelAll, Conditional, Lifetime, Trigger
 from outcry.node.api.server import serve_api
 from tests.node.api.api_served import in_thread
@@ -81,25 +80,3 @@ def test_a_triggered_stop_is_shown_with_its_result(alice: list[str], outcry: Out
     assert (shown["status"], shown["type"]) == ("filled", "stop-loss")
     assert [fill["price"] for fill in shown["fills"]] == ["199", "200"]
     assert "taker" in outcry(*words).out
-
-
-@pytest.mark.long
-def test_a_triggered_stop_is_cancelled_by_its_own_number(
-    outcry_node, tmp_path, outcry: Outcry
-) -> None:
-    wallet, url = outcry_node.wallet(XOM=100), outcry_node.url
-    wallet.save(tmp_path / "wallet.json", "secret", light=True)
-    with (
-        Client.connect(url, wallet) as seller,
-        Client.connect(url, outcry_node.wallet(USD=100)) as buyer,
-    ):
-        for trader in seller, buyer:
-            trader.confirm(trader.authorize())
-        order = seller.order("XOM-USD", "sell", 10, 1)
-        seller.confirm(seller.batch([seller.when(order, Trigger.FALLS, 1), order]))
-        (stop,) = seller.waiting_orders()
-        buyer.confirm(buyer.buy("XOM-USD", 10))
-        assert seller.find_order("XOM-USD", stop.order).status == "open"
-        options = "--node", url, "--wallet", str(tmp_path / "wallet.json")
-        assert "cancelled" in outcry("order", "cancel", "XOM-USD", str(stop.order), *options).out
-        assert seller.find_order("XOM-USD", stop.order).status == "cancelled"

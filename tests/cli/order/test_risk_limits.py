@@ -3,24 +3,12 @@
 import pytest
 
 from tests.cli.order.test_perpetuals import traders  # noqa: F401
-from tests.client.single_node import local_network
-
-
-@pytest.fixture
-def network(tmp_path_factory):
-    with local_network(tmp_path_factory.mktemp("network")) as network:
-        yield network
-
-
-@pytest.mark.long
-def test_a_trader_sees_its_allowance_of_work(traders):  # noqa: F811
-    _, trader = traders
-    assert "units an hour, up to 40000" in trader("account allowance").out
 
 
 @pytest.mark.long
 def test_the_limits_are_shown_and_explain_refusals(trade, traders):  # noqa: F811
     maker, trader = traders
+    assert "units an hour, up to 40000" in trader("account allowance").out
     limits = trade("market", "perpetuals", "--json")["markets"][0]["limits"]
     assert limits == {"threshold": "0.166", "leverage": 10, "cap": "4.166"}
     assert "limits on open interest" in trade("market", "perpetuals").out

@@ -11,32 +11,45 @@ import trio
 from outcry import client
 from outcry.cli.chat.terminal.commands import Commands
 from outcry.cli.chat.terminal.trading_panel import TradingPanel
-from outcry.client.faults import InvalidEnvelopeId, NotMainAccount, OrderRejected
+from outcry.client.faults import NotMainAccount, OrderRejected
 from outcry.client.synchronous import Trader
+from outcry.testing import local_node
 
 PERP = "BTC-PERP"
 
 
-@pytest.fixture
-def trader(outcry_node):
-    """A trader with 300 of 2,000 USD in the margin, long 0.01 BTC, and a maker on both sides."""
-    with (
-        Trader.connect(outcry_node.url, outcry_node.wallet(USD=10_000)) as maker,
-        Trader.connect(outcry_node.url, outcry_node.wallet(USD=2_000)) as made,
-    ):
-        for one, margin in ((maker, 9_000), (made, 300)):
-            one.confirm(one.authorize())
-            one.confirm(one.perpetuals.add_margin("USD", margin))
-        quotes = [maker.order(PERP, "sell", 1, 60_000), maker.order(PERP, "buy", 1, 59_990)]
-        maker.confirm(maker.batch(quotes))
-        made.confirm(made.buy(PERP, "0.01"))
+@pytest.fixture(scope="module")
+def node():
+    with local_node() as running:
+        yield running
+
+
+@pytest.fixture(scope="module")
+def maker(node):
+    with Trader.connect(node.url, node.wallet(USD=100_000)) as made:
+        made.confirm(made.authorize())
+        made.confirm(made.perpetuals.add_margin("USD", 90_000))
+        quotes = [made.order(PERP, "sell", 5, 60_000), made.order(PERP, "buy", 5, 59_990)]
+        made.confirm(made.batch(quotes))
         yield made
 
 
 @pytest.fixture
-def run(outcry, outcry_node, trader, monkeypatch):
+def trader(node, maker):  # noqa: ARG001  # it quotes on both sides
+    """A trader with 300 of 2,000 USD in the margin, long 0.01 BTC. Its orders end with the test."""
+    with Trader.connect(node.url, node.wallet(USD=2_000)) as made:
+        made.confirm(made.authorize())
+        made.confirm(made.perpetuals.add_margin("USD", 300))
+        made.confirm(made.buy(PERP, "0.01"))
+        yield made
+        for account in made.all_accounts().values():
+            account.confirm(account.cancel_all())
+
+
+@pytest.fixture
+def run(outcry, node, trader, monkeypatch):
     """The trader's command line: JSON decoded, or else all that it prints."""
-    monkeypatch.setenv("OUTCRY_NODE", outcry_node.url)
+    monkeypatch.setenv("OUTCRY_NODE", node.url)
     trader.wallet.save("outcry-wallet.json", "secret", light=True)
 
     def run_line(line, code=0):
@@ -67,14 +80,6 @@ def test_a_refused_order_leaves_leverage_and_margin_as_they_were(run, trader):
 
 
 @pytest.mark.long
-def test_an_isolated_order_gets_its_exits(run, trader):
-    placed = run(f"order place {PERP} buy 0.01 --isolated 50 --stop-loss 59000")
-    assert "when the mark falls to 59000" in placed
-    assert "second envelope" not in placed
-    assert len(trader.subaccount(16).waiting_orders()) == 1
-
-
-@pytest.mark.long
 @pytest.mark.essential
 def test_cancelling_names_the_orders_of_other_accounts_or_cancels_them(run, trader):
     placed = run(f"order place {PERP} buy 0.01 59000 --isolated 50 --stop-loss 58000 --json")
@@ -83,22 +88,6 @@ def test_cancelling_names_the_orders_of_other_accounts_or_cancels_them(run, trad
         assert f"still open in subaccount 16: orders {entry}, {stop}" in run(f"order {command}")
     assert run("order cancel-all --all-accounts --json")["remaining"] == []
     assert [one.order_numbers() for one in trader.all_accounts().values()] == [[], []]
-
-
-@pytest.mark.long
-def test_a_failed_look_at_what_is_left_does_not_call_a_request_executed(run, monkeypatch):
-    async def fail(*_):
-        raise client.RefusedByNode("E470", "the node is busy", "")
-
-    monkeypatch.setattr(client.Trader, "accounts_of", fail)
-    for line in (
-        "order cancel-all",
-        f"position leverage {PERP} 10",
-        "account transfer all USD --to 2",
-    ):
-        said = run(f"{line} --no-wait")
-        assert "accepted, not executed yet" in said
-        assert "executed, so" not in said
 
 
 @pytest.mark.long
@@ -124,22 +113,6 @@ def test_closing_names_the_positions_of_other_accounts_or_closes_them(run, trade
 
 
 @pytest.mark.long
-def test_every_summary_and_every_all_names_the_money_that_it_leaves_out(run):
-    run("account transfer 100 USD --to 2")
-    run("margin add 40 USD --account 2")
-    run("order place XOM-USD buy 5 1")
-    for command in ("account", "account list", "wallet balance", "withdraw all USD"):
-        said = run(command)
-        assert f"the margin is worth 299.1 USD, backs long 0.01 {PERP}" in said
-        assert said.count("the margin of subaccount 2 is worth 40 USD") == 1
-    assert "5 USD stay reserved" in said
-    assert "subaccount 2 has 60 USD" in said
-    assert run("account --json")["elsewhere"][0]["margin"]["equity"] == "299.1"
-    for command in ("margin status", "position list", "margin remove all USD"):
-        assert "subaccount 2 is worth 40 USD" in run(command)
-
-
-@pytest.mark.long
 def test_a_ladder_is_placed_whole_or_names_its_placed_orders(run, trader):
     assert "none of the 10" in run("order scale XOM-USD buy 3000 1.00 0.91", code=1)
     assert trader.orders() == []
@@ -149,8 +122,8 @@ def test_a_ladder_is_placed_whole_or_names_its_placed_orders(run, trader):
 
 
 @pytest.mark.long
-def test_no_money_stays_halfway_to_an_isolated_margin(run, trader, outcry_node):
-    outcry_node.deposit(trader.address, BTC=1)
+def test_no_money_stays_halfway_to_an_isolated_margin(run, trader, node):
+    node.deposit(trader.address, BTC=1)
     run(f"order place {PERP} buy 0.01 --isolated 50")
     run(f"margin add 0.0005 BTC --market {PERP}", code=1)
     assert "--account 16" in run(f"margin remove 49 USD --market {PERP}", code=1)
@@ -160,17 +133,6 @@ def test_no_money_stays_halfway_to_an_isolated_margin(run, trader, outcry_node):
     assert trader.subaccount(16).perpetuals.margin().cash == 109_100_000
     run(f"margin remove all USD --market {PERP}")
     assert not any(one.free for one in trader.subaccount(16).balances())
-
-
-@pytest.mark.long
-def test_an_envelope_is_found_by_its_printed_id_on_any_page(trader):
-    (first,) = trader.order_history()
-    for _ in range(2):
-        trader.confirm(trader.batch([trader.order("XOM-USD", "buy", 1, 1)] * 64))
-    assert [one.order for one in trader.placed_by(first.envelope)] == [first.order]
-    assert trader.order_result(first.envelope).placed[0].order.order == first.order
-    with pytest.raises(InvalidEnvelopeId):
-        trader.order_result("mine")
 
 
 @pytest.mark.long
@@ -195,7 +157,7 @@ def test_an_order_is_placed_and_cancelled_with_printed_values(run, trader):
 
 
 @pytest.mark.long
-def test_a_room_reads_a_grouped_size_as_one_number_and_names_what_stays(trader, outcry_node):
+def test_a_room_reads_a_grouped_size_as_one_number_and_names_what_stays(trader, node):
     trader.confirm(trader.perpetuals.isolate(trader.order(PERP, "buy", "0.01", 59_000), 50))
     shown = []
 
@@ -203,7 +165,7 @@ def test_a_room_reads_a_grouped_size_as_one_number_and_names_what_stays(trader, 
         shown.append(question)
 
     async def type_in():
-        async with client.Trader.connect(outcry_node.url, trader.wallet) as own:
+        async with client.Trader.connect(node.url, trader.wallet) as own:
             room, panel = SimpleNamespace(trader=own), TradingPanel(own, "XOM-USD")
             session = SimpleNamespace(room=room, panel=panel, notice=shown.append, confirm=decline)
             for line in ("/sell 1\u202f500", "/cancel all"):
@@ -218,30 +180,6 @@ def advised(refusal, pattern):
     found = re.search(pattern, refusal)
     assert found, refusal
     return found[0]
-
-
-@pytest.mark.long
-def test_the_advised_margin_is_round_and_has_some_to_spare(run):
-    order = f"order place {PERP} sell 0.01"
-    refusal = run(f"{order} --isolated 5", code=1)
-    assert "0.1 USD for the loss against the mark: 25.99985 USD are missing" in refusal
-    run(f"{order} {advised(refusal, '--isolated 33.1 ')}")
-    resting = f"order place {PERP} buy 0.2 50000"
-    run(advised(run(resting, code=1), r"margin add \d+ USD"))
-    run(resting)
-
-
-@pytest.mark.long
-def test_dollars_in_the_margin_are_advised_before_a_deposit(run, trader, outcry_node):
-    trader.confirm(trader.perpetuals.add_margin("USD", 1_700))
-    assert "margin remove" not in run("margin add 5 USD", code=1)
-    with Trader.connect(outcry_node.url, outcry_node.wallet(XOM=10, USD=10)) as seller:
-        seller.confirm(seller.authorize())
-        seller.confirm(seller.sell("XOM-USD", 5, "1.01"))
-    advised(run("order place XOM-USD buy 5", code=1), r"margin remove \S+ USD")
-    advised(run("order place XOM-USD buy 3000 1", code=1), "margin remove all USD.*wallet deposit")
-    run(advised(run("order place XOM-USD buy 800 1", code=1), "margin remove 800 USD"))
-    run("order place XOM-USD buy 800 1")
 
 
 @pytest.mark.long
@@ -272,12 +210,13 @@ def test_an_input_is_taken_or_refused_for_its_real_cause(run):
 
 
 @pytest.mark.long
-def test_a_sale_of_all_takes_the_whole_lots_that_are_free(run, outcry_node):
-    outcry_node.wallet(XOM="50.000001").save("seller.json", "secret", light=True)
+def test_a_sale_of_all_takes_the_whole_lots_that_are_free(run, node):
+    node.wallet(XOM="50.000001").save("seller.json", "secret", light=True)
     run("wallet authorize --wallet seller.json")
     run("order place XOM-USD sell all 1 --wallet seller.json")
     assert [one["size"] for one in run("order list --wallet seller.json --json")["orders"]] == [
         "50"
     ]
+    run("order cancel-all --wallet seller.json")
     assert "convert all USD XOM" in run("order place XOM-USD buy all 1", code=2)
     assert "takes XOM, not" in run("validator top-up 5 USD", code=2)

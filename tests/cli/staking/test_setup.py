@@ -27,7 +27,7 @@ PRIVATE, PUBLIC, NAMED = "/ip4/10.0.0.7/tcp/1", "/ip4/11.0.0.7/tcp/1", "/dns4/ev
 
 @pytest.fixture(scope="module")
 def node():
-    with local_node(vault=True, realtime=True) as found:
+    with local_node(vault=True) as found:
         yield found
 
 

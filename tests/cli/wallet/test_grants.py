@@ -34,6 +34,7 @@ def own_scope(trader):
     return trader.account(trader.address).key(trader.wallet.trading.public).scope
 
 
+@pytest.mark.long
 def test_neither_a_refused_vote_nor_a_delegation_widens_the_trading_key(owner, outcry):
     assert "E195" in outcry("vote", "admission", "required").err
     assert own_scope(owner) == SCOPE_DEFAULT
@@ -58,6 +59,7 @@ def test_a_recovered_wallet_has_no_earlier_trading_key():
     assert len({one.trading.public for one in (imported, first, second)}) == 3
 
 
+@pytest.mark.long
 def test_a_balance_is_proven_or_marked_as_the_node_s_word(liar, owner, outcry):
     def inflating(request):
         if request.path.endswith("/signed-proof") and not proves:

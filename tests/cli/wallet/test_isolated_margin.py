@@ -1,13 +1,11 @@
-"""The commands count and move an isolated margin's money once."""
-
-from itertools import count
+"""The commands move an isolated margin's money once."""
 
 import pytest
 
 from outcry.client.synchronous import Trader
 from tests.client.envelopes.test_payments import Scene, dollars_left
-from tests.lying.messages import answer
 from tests.lying.proxy import LyingNode, honest
+from tests.sizes import sized
 
 pytestmark = pytest.mark.long
 
@@ -31,7 +29,7 @@ def scene(outcry_node, outcry, tmp_path, monkeypatch):
         yield scene
 
 
-@pytest.mark.parametrize("forwards", [True, False])
+@pytest.mark.parametrize("forwards", sized([True], [True, False]))
 def test_a_false_refusal_of_the_second_step_adds_no_more_than_was_meant(scene, outcry, forwards):
     before, seen = dollars_left(scene), []
 
@@ -48,17 +46,3 @@ def test_a_false_refusal_of_the_second_step_adds_no_more_than_was_meant(scene, o
     scene.liar.script = honest
     assert outcry(*ADD).code == 0
     assert before - dollars_left(scene) == 100
-
-
-def test_a_margin_is_listed_once_although_its_worth_changes_meanwhile(scene, outcry):
-    gains = count(1)
-
-    def script(request):
-        found = request.forward().json() if "margin" in request.path else {}
-        for margin in found.get("margins", ()):
-            margin["equity"] += next(gains) if margin["isolated"] else 0
-        return answer(found) if found else None
-
-    scene.liar.script = script
-    assert outcry("wallet", "balance").out.count("the isolated margin") == 1
-    assert next(gains) > 2

@@ -10,6 +10,7 @@ import pytest
 from benchmarks.support.releases import UnknownRevision, check_out
 from outcry.client.pending import PendingTransactions
 from tests.client.single_node import local_network
+from tests.sizes import sample
 from tests.wallet_records import damaged, full_disk
 
 FOLDER = Path("owner.json.under-way")
@@ -27,17 +28,16 @@ Notes.end = die
 main()
 """
 
-pytestmark = pytest.mark.parametrize(
-    ("words", "after"),
-    [(["withdraw", "20", "USD"], "80"), (["wallet", "deposit", "20", "USD"], "120")],
-    ids=["withdraw", "deposit"],
-)
+PAYMENTS = [
+    pytest.param(["withdraw", "20", "USD"], "80", id="withdraw"),
+    pytest.param(["wallet", "deposit", "20", "USD"], "120", id="deposit"),
+]
 
 
 @pytest.fixture(scope="module")
 def network(tmp_path_factory):
     """It has the second vault, because release 0.3.0 knows no later one."""
-    with local_network(tmp_path_factory.mktemp("network"), vault=2) as running:
+    with local_network(tmp_path_factory.mktemp("network"), vault=2, realtime=False) as running:
         yield running
 
 
@@ -49,6 +49,7 @@ def free(trade, make_wallet, monkeypatch):
     return lambda: trade("wallet", "balance", "--json")["tokens"][0]["free"]
 
 
+@pytest.mark.parametrize(("words", "after"), PAYMENTS)
 @pytest.mark.long
 @pytest.mark.essential
 def test_an_unusable_record_stops_the_command(trade, free, monkeypatch, words, after):
@@ -70,6 +71,7 @@ def test_an_unusable_record_stops_the_command(trade, free, monkeypatch, words, a
     assert free() == after
 
 
+@pytest.mark.parametrize(("words", "after"), sample(PAYMENTS, 1))
 @pytest.mark.long
 def test_the_option_sends_one_command_without_a_record(trade, free, words, after):
     FOLDER.write_text("a file in place of the folder")
@@ -78,6 +80,7 @@ def test_the_option_sends_one_command_without_a_record(trade, free, words, after
     assert free() == after
 
 
+@pytest.mark.parametrize(("words", "after"), sample(PAYMENTS, 1))
 @pytest.mark.process
 def test_a_command_that_was_killed_in_release_0_3_0_is_continued(trade, free, words, after):
     try:

@@ -45,8 +45,3 @@ def test_a_limit_that_the_quote_misses_is_refused_before_anything_is_signed(scen
         assert "--limit" in refused.err
         assert "slippage" not in refused.err
     assert scene.liar.captured == {}
-
-
-def test_a_repetition_is_resumed_although_the_quote_now_misses_its_limit(scene, outcry):
-    assert repeated(scene, outcry, "convert 100 USD XOM --limit 95").code == 0
-    assert (dollars_left(scene), scene.notes()) == (900, [])

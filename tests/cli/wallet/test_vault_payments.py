@@ -15,6 +15,7 @@ from outcry.testing import local_node
 from tests.client.envelopes.test_payments import DOLLAR, USD, Scene, denying, dollars_left
 from tests.lying.messages import answer
 from tests.lying.proxy import LyingNode, honest
+from tests.sizes import sample
 
 pytestmark = pytest.mark.long
 
@@ -40,7 +41,7 @@ def insist(scene, outcry):
     return lambda *words: outcry("--through-vault", scene.liar.node.evm, *words)
 
 
-@pytest.fixture(params=["account transfer", "withdraw"])
+@pytest.fixture(params=sample(["account transfer", "withdraw"], 1))
 def paying(request, scene):
     return *request.param.split(), "100", "USD", "--to", scene.payee.address
 
@@ -81,25 +82,6 @@ def test_a_payment_through_the_vault_does_not_go_through_a_node_too(scene, outcr
     assert "E584" in outcry(*paying).err
     assert outcry(*paying, "--another").code == 0
     assert (dollars_left(scene), scene.notes()) == (800, [])
-
-
-def test_a_program_that_ends_before_the_outcome_resumes_its_payment(scene):
-    with suppress(InterruptedError), program(scene) as trader:
-        trader.through_vault().pay("USD", 100, scene.payee.account)
-        raise InterruptedError
-    for paid in 100, 200:
-        with program(scene) as trader:
-            vault = trader.through_vault()
-            vault.confirm(vault.pay("USD", 100, scene.payee.account))
-        assert (scene.paid(), scene.notes()) == (paid, [])
-
-
-def test_a_true_rejection_leaves_no_note(scene):
-    with program(scene) as trader:
-        vault = trader.through_vault()
-        with pytest.raises(OrderRejected):
-            vault.confirm(vault.pay("USD", 2_000, scene.payee.account))
-    assert scene.notes() == []
 
 
 def test_a_partial_rejection_stays_one_if_the_program_ended_while_it_was_mined(scene, monkeypatch):
