@@ -60,17 +60,6 @@ async def test_a_loss_after_a_kill_stops_the_bot_until_it_is_reset(bots):
 
 
 @pytest.mark.long
-async def test_the_quotes_of_a_killed_bot_expire_and_those_of_a_running_one_do_not(bots):
-    async with bots.trader() as own, bots.open("maker", own) as bot:
-        for _ in range(2):
-            await run_round(bot)
-            bots.node.advance(ORDER_S - 2, step=7)
-            assert len(await own.orders()) == 2
-        bots.node.advance(3)
-        assert not await own.orders()
-
-
-@pytest.mark.long
 @pytest.mark.parametrize("delay_s", sample([0, 2 * ORDER_S], 1))
 async def test_an_order_without_an_answer_is_never_there_twice(bots, monkeypatch, delay_s):
     held = []

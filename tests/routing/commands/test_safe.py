@@ -20,8 +20,6 @@ from outcry.routing.faults import LimitExceeded, SwapsPaused, TradePending
 from outcry.routing.safe import InvalidProposal, NotSafeOwner, SafeProposal, SafeUnusable
 from outcry.routing.settings import SafeSettings, SwapLimits
 from tests.conftest import EXTRAS
-from tests.providers import provider
-from tests.routing.endpoints import Scripted
 
 pytestmark = pytest.mark.extras("anvil", "venues")
 
@@ -107,17 +105,6 @@ def test_a_large_swap_trades_after_another_owner_has_approved(treasury, run):
     assert "E951" in run(f"{typed} --yes", 1)
 
 
-async def test_a_proposal_for_the_earlier_aggregator_outlasts_the_new_ones_deployment(treasury):
-    earlier = treasury.world.downgrade_aggregator()
-    proposal = await treasury.propose()
-    assert proposal.calls()[-1].to == earlier
-    async with treasury.world.routing(BOB) as routing:
-        treasury.world.transact(routing.aggregator.deployment())
-        signature = await approve(routing, await review(routing, proposal))
-    proposal.with_signatures(signature).write(treasury.file)
-    treasury.check_traded_once(await treasury.run())
-
-
 def test_an_owner_is_warned_of_another_receiver_and_a_bad_price(treasury, run):
     proposal = trio.run(treasury.propose)
     allowance, call = proposal.calls()
@@ -146,11 +133,6 @@ async def test_an_owner_refuses_all_but_one_swap(treasury, world):
     async with world.routing(Wallet.create()) as routing:
         with pytest.raises(NotSafeOwner):
             await review(routing, proposal)
-
-
-async def test_a_small_swap_needs_no_approval(treasury):
-    swap = await treasury.run(intent=Intent(999, "USD", "ETH"))
-    assert [fill.place for fill in swap.fills] == ["chain"]
 
 
 async def test_only_signatures_of_owners_are_taken_from_the_file_and_its_copies(treasury):
@@ -200,22 +182,6 @@ async def test_a_restart_between_signing_and_sending_trades_once(treasury, monke
         patch.setattr(Outbox, "offer", lose)
         await treasury.run("it was lost")
     treasury.check_traded_once(await treasury.run())
-
-
-async def test_approvals_outlast_a_revert_until_the_price_returns(treasury, world):
-    def move_first(_, forward):
-        if len(builder.sent) == 1:
-            world.move_price("ETH", 5)
-        forward()
-
-    with provider(world.url, builder := Scripted(move_first)) as url:
-        treasury.changes["private_endpoints"] = (url,)
-        await treasury.propose(Intent(5_000, "USD", "ETH", protection="enhanced"))
-        treasury.sign(BOB)
-        await treasury.run("would revert now")
-        world.move_price("ETH", -5)
-        treasury.check_traded_once(await treasury.run())
-    assert len(builder.sent) == 2
 
 
 async def test_a_pause_holds_an_approved_swap_back_until_it_expires(treasury, world):

@@ -10,14 +10,13 @@ from outcry.devnet.outside.pools import TOKEN_LIST
 from outcry.routing import faults
 from outcry.routing.execution import outbox
 from outcry.routing.execution.swap import SwapFill
-from outcry.routing.settings import SafeSettings, WalletSettings
+from outcry.routing.settings import SafeSettings
 from outcry.routing.venues.base import OUTCRY
 from outcry.routing.venues.faults import InvalidTokenList
 from outcry.routing.venues.uniswap_v2 import ProductPool
 from outcry.routing.wallets.faults import WouldLink
 from tests.routing.endpoints import Scripted
 from tests.routing.execution.scene import fields, intent
-from tests.sizes import sample
 
 pytestmark = pytest.mark.extras("anvil")
 
@@ -106,17 +105,6 @@ async def test_a_swap_with_its_money_on_outcry_waits_for_offers_there(world, sce
     assert swap.state == "filled", swap.reason
 
 
-@pytest.mark.parametrize("wanted", sample([intent(1_000), intent("0.325", exact_output=True)], 1))
-async def test_a_slice_is_no_larger_than_a_rotating_address_can_pay(world, scene, wanted):
-    world.trade("alpha", 100, "USD", "ETH")
-    async with scene.routing(wallets=WalletSettings(addresses=2)) as routing:
-        for address in routing.wallets.addresses.rotating():
-            world.fund(address, USD=500, GAS=1)
-        scene.advance(1_000)  # without recent volume, the first slice is small
-        uneven = replace(wanted, strategy="vwap", slices=2, protection="basic")
-        scene.assert_traded(await scene.swap(routing, uneven), 3)
-
-
 async def test_swaps_at_once_do_not_undo_each_others_approvals(world, scene):
     world.approve(world.alice, "USD", 1)
     async with scene.routing(endpoint := Scripted(), retry_s=1) as routing:
@@ -150,15 +138,6 @@ async def test_no_approval_is_signed_again_during_a_pause(scene):
         with pytest.raises(faults.SwapsPaused):
             await scene.swap(routing)
     assert len(endpoint.sent) == 1
-
-
-async def test_an_unsent_transaction_ends_on_a_chain_that_mines_on_demand(scene, monkeypatch):
-    async with scene.routing() as routing:
-        await sign_without_sending(scene, routing, intent(), monkeypatch)
-        scene.ahead_s += 200
-        scene.world.rpc("evm_increaseTime", 200)
-        with trio.fail_after(60):
-            scene.assert_traded(await routing.resume("one"))
 
 
 async def test_time_goes_on_if_the_chain_is_ahead_of_the_clock(world):

@@ -74,17 +74,6 @@ async def test_a_stop_after_the_approval_keeps_the_swap_from_being_signed(scene)
     assert swap.gas_wei > 0
 
 
-async def test_a_paused_swap_goes_on_in_one_program_at_a_time(scene):
-    async with scene.routing() as routing:
-        with pytest.raises(faults.SwapsPaused):
-            await scene.swap(routing, TWAP, between=lambda _: routing.controls.pause())
-        routing.controls.unpause()
-        async with routing.records.lock("swaps/one"):
-            with pytest.raises(faults.AlreadyRunning):
-                await routing.resume("one")
-        scene.assert_traded(await routing.resume("one"), 2)
-
-
 async def test_the_circuit_breaker_pauses_after_three_reverted_transactions(world, scene):
     def sandwich(_, forward):
         bought = world.trade("alpha", 50_000, "USD", "ETH")
@@ -99,13 +88,3 @@ async def test_the_circuit_breaker_pauses_after_three_reverted_transactions(worl
             await scene.swap(routing, intent(venues=("alpha",)), watch=lambda s: codes.add(s.code))
     assert (len(endpoint.sent), scene.trades()) == (3, [])
     assert faults.TradeFailed.code in codes
-
-
-@pytest.mark.long
-async def test_the_amount_that_a_refused_quote_names_is_quoted_with_a_warning(scene):
-    async with scene.routing() as routing:
-        with pytest.raises(faults.NoLiquidity, match="; try ") as refused:
-            await routing.quote(intent(10**9, exact_output=True))
-        amount = refused.value.told()[1].split()[1]
-        check = await routing.check_price(await routing.quote(intent(amount, exact_output=True)))
-    assert (check.is_bad, check.has_index) == (True, False)

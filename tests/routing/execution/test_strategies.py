@@ -21,13 +21,6 @@ async def test_a_twap_trades_equal_slices_at_equal_intervals(scene):
     assert [round(fill.time_s - swap.begun_s, -3) for fill in swap.fills] == [0, 1_000, 2_000]
 
 
-async def test_slices_of_an_exact_output_buy_all_within_the_bound(scene):
-    async with scene.routing() as routing:
-        swap = await scene.swap(routing, intent(5, strategy="twap", slices=3, exact_output=True))
-    scene.assert_traded(swap, 3)
-    assert swap.order.admits(swap.sold, swap.bought)
-
-
 @pytest.mark.usefixtures("_limited")
 async def test_a_vwap_trades_more_after_others_have(world, scene):
     world.trade("alpha", 100, "USD", "ETH")

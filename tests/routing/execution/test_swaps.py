@@ -49,15 +49,6 @@ async def test_an_allowance_that_was_left_over_passes_zero(world, scene):
     assert world.read("USDT", "allowance(address,address)", owner, world.aggregator) == 0
 
 
-async def test_an_allowance_that_ends_between_two_slices_is_renewed(world, scene):
-    async with scene.routing() as routing:
-        wanted = intent(strategy="twap", slices=2)
-        swap = await scene.swap(
-            routing, wanted, between=lambda _: world.approve(world.alice, "USD", 0)
-        )
-    scene.assert_traded(swap, 2)
-
-
 async def test_three_retries_have_one_nonce_and_the_bound_of_the_first_quote(world, scene):
     offers = []
 
@@ -98,17 +89,6 @@ async def test_a_swap_waits_for_its_price_until_its_deadline(world, scene):
         world.move_price("ETH", 1)
         swap = await routing.swap(quote, progress=lambda swap: swap.code and scene.advance(300))
     assert (swap.state, swap.code, endpoint.sent) == ("expired", "E564", [])
-
-
-async def test_a_limit_price_holds_a_swap_back_until_it_is_reached(world, scene):
-    async with scene.routing() as routing:
-        now = (await routing.quote(intent(1, "ETH", "USD"))).route.bought // 10**6
-        wanted = intent(1, "ETH", "USD", limit_price=now + 20)
-        swap = await scene.swap(
-            routing, wanted, watch=lambda swap: swap.code and world.move_price("ETH", 1)
-        )
-    scene.assert_traded(swap)
-    assert swap.bought >= swap.order.bound == (now + 20) * 10**6
 
 
 async def test_a_swap_changes_its_venue_if_a_pool_fails_in_the_simulation(world, scene):

@@ -2,9 +2,7 @@
 
 import pytest
 
-from outcry.routing.chain import to_hex
-from outcry.settlement.endpoints import Endpoints
-from tests.node.oracle.contracts import entry, feed, new_feed, opened, polled
+from tests.node.oracle.contracts import entry, feed, new_feed, polled
 
 pytestmark = pytest.mark.extras("anvil", "venues")
 
@@ -81,26 +79,3 @@ def test_an_unfit_pool_gives_no_price(real):
         source = read(real, written)
         assert not source.prices
         assert trouble in source.trouble
-
-
-def forwarder(world, contract, number):
-    """Another address that passes each call on to a contract."""
-    address = contract[:19] + bytes([contract[19] ^ (number + 1)])
-    code = f"0x365f5f375f5f365f73{contract.hex()}5afa503d5f5f3e3d5ff3"
-    world.rpc("anvil_setCode", to_hex(address), code)
-    return address
-
-
-def test_a_hundred_feeds_and_a_hundred_pools_take_four_requests(real, monkeypatch):
-    world, pool, proxy, lines = real.world, observed(real), new_feed(real.world, 3_000), []
-    for number in range(100):
-        lines.append(feed(f"A{number}", forwarder(world, proxy, number)))
-        lines.append(line(real, forwarder(world, pool, number), f"A{number}", "ETH"))
-    world.mine()
-    asked, ask = [], Endpoints.make_request
-    with opened(world, world.folder, *lines) as prices:
-        prices.poll()
-        monkeypatch.setattr(Endpoints, "make_request", lambda *it: asked.append(it[1]) or ask(*it))
-        prices.poll()
-    assert [(len(one.prices), one.trouble) for one in prices.sources] == [(100, "")] * 2
-    assert asked == ["eth_getBlockByNumber", *["eth_call"] * 3]

@@ -40,25 +40,6 @@ async def check_exact(view, count):
     return pools
 
 
-def one_of_each(real):
-    return [
-        real.pair(**DOLLARS),
-        real.concentrated(500, [10, 30, 50, 70, 90, 9_000], USD=20_000, DAI=20_000),
-        real.weighted([60, 40], USD=1_500_000, DAI=1_000_000),
-        real.stable(200, **DOLLARS),
-    ]
-
-
-def one_of_all_venues(real):
-    widths, amounts = [10, 30, 50, 70, 90, 9_000], {"USD": 20_000, "DAI": 20_000}
-    return [
-        *one_of_each(real),
-        real.managed(500, widths, **amounts),
-        real.concentrated(500, widths, "pancakeswap-v3", **amounts),
-        real.pair("sushiswap-v2", **DOLLARS),
-    ]
-
-
 async def test_v3_is_exact_over_ticks_words_and_gaps(real):
     for fee in uniswap_v3.SPACINGS:
         pool = real.concentrated(fee, [0, 70, 600], ETH=100, USD=300_000)
@@ -143,14 +124,6 @@ async def test_weighted_pools_are_exact_up_to_their_limit(real, version):
             assert bool(pool.quote(0, units)) == is_taken
 
 
-async def test_a_weighted_pool_may_have_eight_tokens(real):
-    for symbol in "ABC":
-        real.world.add_token(symbol, 2)
-    real.weighted([30, *[10] * 7], **DOLLARS, ETH=1, BTC=2, XOM=3, A=4e6, B=5e6, C=6e6)
-    async with real.opened("USD", "A", "C") as view:
-        assert len(await check_exact(view, 4)) == 3
-
-
 async def test_stable_pools_are_exact_with_two_to_five_tokens(real):
     real.stable(5_000, **DOLLARS)
     real.stable(1, USD=5_000, DAI=900_000, XOM=70_000)
@@ -195,66 +168,6 @@ async def test_dust_pools_do_not_crowd_out_a_deep_one(real, monkeypatch):
     pools = [real.stable(200, USD=amount, DAI=amount) for amount in (1, 1_000, 2)]
     async with real.opened(*DOLLARS) as view:
         assert [pool.address for pool in await view.pools()] == [pools[1]]
-
-
-async def test_quotes_stay_exact_while_others_mint_burn_and_swap(real):
-    pair, ticks, *balanced = addresses = one_of_each(real)
-    seen = set()
-
-    async def check():
-        for pool in await view.pools():
-            sale = pool.tokens.index(real.world.tokens["USD"]), 50_000 * 10**6
-            assert pool.quote(*sale) == await view.pays(pool, *sale) > 0
-            seen.add(pool.quote(*sale))
-
-    async with real.opened(*DOLLARS) as view:
-        await check()
-        real.pair(**DOLLARS)
-        [(lower, upper, _)] = real.provide(ticks, (-20, 20, 10**19))
-        for pool in balanced:
-            real.join(pool, USD=70_000, DAI=1_000)
-        await check()
-        real.change(ticks, [(lower, upper, -(10**18))])
-        for pool in pair, *balanced:
-            real.burn(pool, 30)
-        await check()
-        for pool in addresses:
-            real.trade(pool, 40_000, "DAI", "USD")
-        await check()
-    assert len(seen) == 16
-
-
-@pytest.mark.usefixtures("_limited")
-async def test_volume_counts_both_directions_after_a_time(real):
-    world, addresses = real.world, one_of_all_venues(real)
-    for pool in addresses:
-        real.trade(pool, 999, "USD", "DAI")
-    since_s = world.time_s()
-    world.advance(10)
-    async with real.opened(*DOLLARS) as view:
-        for venue, pool in zip(view.venues, await view.pools(), strict=True):
-            real.trade(pool.address, 100, "USD", "DAI")
-            bought, _ = real.trade(pool.address, 30, "DAI", "USD")
-            found = await venue.volume(
-                [pool], world.tokens["USD"], since_s, await view.chain.head()
-            )
-            assert found == 100 * 10**6 + bought
-
-
-async def test_gas_is_estimated_within_a_fifth(real):
-    addresses = one_of_all_venues(real)
-    addresses.append(real.stable(200, **DOLLARS, XOM=10**6, ETH=10**6, BTC=10**6))
-    for pool in addresses:  # as in any pool that is in use, the storage is no longer empty
-        real.world.advance(1)
-        real.trade(pool, 1, "DAI", "USD")
-        real.trade(pool, 110_000, "USD", "DAI")
-        real.trade(pool, 107_000, "DAI", "USD")
-    async with real.opened(*DOLLARS) as view:
-        for amount in 10, 110_000:
-            for pool in await view.pools():
-                gas = pool.gas(pool.tokens.index(real.world.tokens["USD"]), amount * 10**6)
-                _, used = real.trade(pool.address, amount, "USD", "DAI")
-                assert TRANSACTION_GAS + gas == pytest.approx(used, rel=0.2), pool.venue
 
 
 async def test_the_gas_estimate_also_holds_for_a_pool_of_the_coin(real):

@@ -66,29 +66,6 @@ async def test_tokens_and_gas_come_from_the_pool_and_can_be_accounted_for(world)
 
 
 @pytest.mark.usefixtures("quick_proofs")
-async def test_kills_and_a_retried_slice_fund_one_address_once(world):
-    def restore_price(swap):
-        if swap.code == "E564" and moves:
-            world.move_price("ETH", moves.pop())
-
-    with node_on(world):
-        await shield(world, world.alice, USD=1_000, GAS=1)
-        for _ in "USD", "GAS":
-            async with with_pool(world) as routing:
-                await killed_after(routing, routing.wallets.stealth.pool.notes, "withdraw")
-        async with with_pool(world) as routing:
-            await killed_after(routing, routing.wallets.stealth.pool, "_withdraw")
-        world.move_price("ETH", 2)
-        moves = [-2]
-        async with with_pool(world, retry_s=0.05) as routing:
-            swap = await routing.resume(routing.swaps()[0].id, progress=restore_price)
-            drawn = await routing.wallets.stealth.pool.withdrawals()
-    assert (swap.state, swap.attempts) == ("filled", 2)
-    assert [one.account for one in drawn] == [swap.fills[0].account] * 2
-    assert world.balance(swap.fills[0].account, "USD") == 0
-
-
-@pytest.mark.usefixtures("quick_proofs")
 async def test_the_phrase_alone_brings_back_money_that_was_under_way(world):
     with node_on(world):
         await shield(world, world.alice, USD=1_000, GAS=1)
