@@ -57,9 +57,9 @@ def words(page):
     return page.get_by_role("log").locator(".message-text")
 
 
-def until(page, find, wait_ms=WAIT_MS):
+def until(page, find):
     """What `find` gives once it gives something. The page's wallet works meanwhile."""
-    deadline = time.monotonic() + wait_ms / 1_000
+    deadline = time.monotonic() + WAIT_MS / 1_000
     while not (found := find()):
         assert time.monotonic() < deadline, "it did not come"
         page.wait_for_timeout(100)
