@@ -54,7 +54,7 @@ def _borrower(run, wallets, monkeypatch):
     """Use the wallet of one who has also lent enough for all loans."""
     monkeypatch.setenv("OUTCRY_WALLET", wallets[0])
     if not yours(run):
-        run("private shield 5 ETH")
+        run("private shield 20 ETH")
         run("private shield 9000 USD")
         run("lend 8000")
 

@@ -37,7 +37,7 @@ from outcry.storage import (
 )
 from tests.cli.operating.test_journal import Validator, genesis_of
 from tests.client.single_node import SingleNode
-from tests.sizes import sample, sized
+from tests.sizes import sized
 from tests.storage.test_verification import chain, damage
 
 Outcry = Callable[..., Any]
@@ -340,7 +340,7 @@ def test_a_node_that_never_ran_has_nothing_to_look_after(storage: Outcry, node: 
         assert "error E629" in storage(*words, code=1).err
 
 
-@pytest.mark.parametrize("command", sample(["import", "gc"], 1))
+@pytest.mark.parametrize("command", sized(["gc"], ["import", "gc"]))
 @pytest.mark.process
 def test_kill_9_leaves_whole_graphs_and_no_names_for_half_ones(
     storage: Outcry, node: Validator, tmp_path: Path, command: str
