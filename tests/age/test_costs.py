@@ -16,7 +16,7 @@ from tests.features.proven.rules.world import ALICE, BOB, MARKET
 from tests.sizes import sized
 from tests.waiting import WAIT_S
 
-pytestmark = [pytest.mark.long, pytest.mark.essential]
+pytestmark = pytest.mark.long
 
 # The first age is not compared, because imports and caches add to its counts.
 AGES = 2, 3, sized(12, 30)

@@ -66,7 +66,6 @@ def test_no_check_fails_in_a_history_with_all_topics():
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_everything_succeeds_in_some_history_and_no_check_fails():
     seen, topics = Counter(), {kind.__name__: row.topic for kind, row in ACTIONS.items()}
     topics |= dict.fromkeys(("event TicketFilled", "event TicketSponsored"), "funds")

@@ -25,7 +25,6 @@ def test_what_is_no_account_is_wrong_use(outcry: Outcry, account: str) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_an_owner_looks_after_his_accounts(
     trade: Outcry, make_wallet: Callable[[str], str]
 ) -> None:
@@ -52,7 +51,6 @@ def test_an_owner_looks_after_his_accounts(
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_a_broker_trades_for_an_owner(trade: Outcry, make_wallet: Callable[[str], str]) -> None:
     alice = "--wallet", make_wallet("client")
     trade("wallet", "new", "--light", "--wallet", "broker.json")
@@ -86,7 +84,6 @@ def test_an_api_key_lies_in_a_file_of_its_own(outcry: Outcry) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_an_api_key_trades_and_never_withdraws(
     trade: Outcry, make_wallet: Callable[[str], str]
 ) -> None:

@@ -15,6 +15,8 @@ import typer
 from outcry.cli import main
 from outcry.cli.connect import money_may_be_left
 from outcry.client import AmountOffGrid, NodeUnreachable, NotExecuted, RefusedByNode, WalletExists
+from outcry.devnet import ClusterState, Layout
+from outcry.devnet.layout import NodeState
 from outcry.primitives.faults import Fault
 
 STEP_TIMEOUT_S = 60
@@ -142,11 +144,32 @@ def printed_and_loaded(folder: Path, *words: str) -> tuple[str, set[str]]:
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_help_imports_nothing_heavy(tmp_path: Path) -> None:
     printed, loaded = printed_and_loaded(tmp_path, "help", "all")
     assert "Usage" in printed
     assert loaded & HEAVY == set()
+
+
+@pytest.mark.parametrize("command", ["status", "down"])
+@pytest.mark.long
+def test_looking_at_a_network_and_stopping_it_imports_little(tmp_path: Path, command: str) -> None:
+    node = NodeState(
+        name="v0", role="validator", index=0, api=NOBODY, p2p="", peer_id="", evm_address=""
+    )
+    state = ClusterState(
+        network="",
+        chain_id=1,
+        vault="",
+        tokens={},
+        evm=NOBODY,
+        evm_kind="embedded",
+        nodes=[node],
+        traders=[],
+    )
+    Layout(tmp_path).save(state)
+    _, loaded = printed_and_loaded(tmp_path, "devnet", command, "--dir", ".")
+    assert {"devnet", "httpx"} <= loaded
+    assert loaded & (HEAVY - {"trio", "httpx"} | {"consensus", "exchange", "numpy"}) == set()
 
 
 @pytest.mark.parametrize(
@@ -273,7 +296,6 @@ def test_a_passphrase_that_cannot_be_asked_for_is_wrong_use(
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_a_reader_that_goes_away_is_no_error(outcry: Outcry, tmp_path: Path) -> None:
     outcry("wallet", "new", "--light")
     read, write = os.pipe()

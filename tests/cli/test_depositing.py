@@ -9,7 +9,7 @@ import pytest
 from outcry.client import Wallet
 from outcry.primitives.secp256k1 import checksum_address
 from tests.client.single_node import ROOT
-from tests.providers import Busy, provider
+from tests.providers import Busy, FewLogs, provider
 
 RECEIPT = "eth_getTransactionReceipt"
 DEPOSIT = ("wallet", "deposit", "100", "USD")
@@ -46,6 +46,18 @@ def test_a_deposit_that_was_killed_is_found_when_it_is_repeated(
     assert free(wallet) == "100"
     assert trade(*DEPOSIT, "--wallet", wallet, "--json")["begun_ms"] is None
     assert free(wallet) == "200"
+
+
+@pytest.mark.parametrize("manners", [FewLogs(blocks=10, status=400), FewLogs(blocks=0)])
+@pytest.mark.long
+def test_money_that_was_received_is_said_to_be_whatever_logs_there_are(
+    network, trade, make_wallet, manners
+):
+    wallet = make_wallet(f"frank{manners._blocks}")
+    trade(*DEPOSIT, "--wallet", wallet)
+    with provider(network.bank.url, manners) as url:
+        told = trade("withdraw", "50", "USD", "--receive", "--wallet", wallet, "--evm", url)
+    assert ("paid in 0x" if manners._blocks else "paid; the endpoint does not say") in told.out
 
 
 @pytest.mark.long

@@ -169,6 +169,20 @@ def test_tax_programs_get_unrealised_amounts_only_on_request(outcry: Outcry) -> 
         assert (done.code, done.out.count("Deposit,2,USD")) == (0, count)
 
 
+@pytest.mark.long
+def test_money_that_came_and_left_is_in_the_table(
+    trade: Outcry, make_wallet: Callable[[str], str]
+) -> None:
+    exporter = "--wallet", make_wallet("exporter")
+    trade("wallet", "deposit", "1000", "USD", *exporter)
+    trade("withdraw", "5", "USD", "--receive", *exporter)
+    rows = list(csv.DictReader(io.StringIO(trade("export", *exporter).out)))
+    rows = [row for row in rows if row["category"] != "unrealised"]  # a node sees payouts late
+    told = [(row["type"], row["received"], row["sent"], row["fee"]) for row in rows]
+    assert all(row["reference"].startswith("0x") for row in rows)
+    assert told == [("withdrawal", "", "5", "1"), ("deposit", "1000", "", "")]
+
+
 @pytest.mark.parametrize(
     "words",
     [

@@ -143,6 +143,15 @@ def test_candles_are_shown_from_any_time_that_somebody_may_write(node: str, outc
     assert (refused.code, "is not a valid time" in refused.err) == (2, True)
 
 
+@pytest.mark.long
+def test_a_merged_book_is_followed(node: str) -> None:
+    words = ["book", "BTC-USD", "--group", "10", "--follow", "--json"]
+    with following(node, words) as process:
+        assert process.stdout is not None
+        assert json.loads(process.stdout.readline())["bids"] == [["100", "0.0008"]]
+    assert process.returncode == 130
+
+
 def test_a_book_shows_its_band_and_when_it_reopens(tmp_path: Path, outcry: Outcry) -> None:
     served: list[Any] = []
     alice, bob = Trader(1), Trader(2)

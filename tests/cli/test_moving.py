@@ -5,6 +5,7 @@ import os
 import subprocess
 import sys
 from dataclasses import dataclass
+from pathlib import Path
 
 import pytest
 import trio
@@ -14,6 +15,7 @@ from outcry.client import Trader, Wallet, moving
 from outcry.client.store import RecordStore
 from outcry.exchange.types.genesis import OperatorGenesis
 from outcry.exchange.types.resolutions import Moving
+from outcry.privacy.keys import ProvingKeys
 from outcry.settlement.evm import local_chain
 from tests.client.single_node import STAKING, SingleNode, local_validator
 from tests.waiting import wait_until
@@ -127,6 +129,45 @@ def test_a_trader_follows_the_successor_although_the_command_is_killed(networks,
         for at in (networks.old, new)
     ]
     assert free == [{"USD": "0", "BTC": "0"}, {"USD": "251.5", "BTC": "2"}]
+
+
+def test_move_all_frees_nothing_until_the_successor_answers(networks, run, monkeypatch):
+    async def named(old):  # a vote would change the network of the other tests
+        genesis = networks.new.bank.genesis
+        old._pin.accept(successor=genesis.network_id())
+        return Moving(genesis.network_id(), genesis.vault, networks.new.url, 0)
+
+    monkeypatch.setattr(moving, "successor", named)
+    run("wallet", "deposit", "2", "BTC")
+    run("order", "place", "BTC-USD", "sell", "1", "90000", "--yes")
+    before = run("account", "--json")["balances"]
+
+    assert "network" in run("move", "--all", "--yes", "--to", networks.old.url, code=1).err
+    assert run("account", "--json")["balances"] == before
+
+    done = run("move", "--all", "--yes")
+    assert "cancel" in done.err.partition("closing the account")[0].lower()
+    assert "2 BTC deposited" in done.out
+
+
+def test_the_successor_opens_its_pool_by_vote_and_takes_a_proof_through_its_vault(networks, run):
+    keys = ProvingKeys.development()
+    keys.save(Path("pool.keys"))
+    vote = ("vote", "pool", "pool.keys", "--fee", "usd=0.5", "--wallet", "operator.json")
+    assert "E196" in run(*vote, code=1).err
+    assert "1,500" in run(*vote, "--daily", "USD=1,500", code=2).err
+    run(*vote, "--node", networks.new.url)
+    run("wallet", "deposit", "10", "USD", "--node", networks.new.url)
+    run("private", "shield", "4", "USD", "--node", networks.new.url)
+    balances = run("account", "--node", networks.new.url, "--json")["balances"]
+    assert balances[0]["free"] == "5.5"
+
+    out = ("private", "withdraw", "3", "USD", "--to", "me", "--yes", "--node", networks.new.url)
+    requests = run("status", "--node", networks.new.url, "--json")["evm"]["entries_consumed"]
+    assert "everybody will see" in run("--through-vault", networks.new.bank.url, *out).err
+    told = run("status", "--node", networks.new.url, "--json")["evm"]["entries_consumed"]
+    balances = run("account", "--node", networks.new.url, "--json")["balances"]
+    assert (told, balances[0]["free"]) == (requests + 1, "8.5")
 
 
 def test_no_money_goes_to_a_network_that_the_validators_have_not_named(networks, tmp_path):

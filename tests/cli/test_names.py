@@ -21,7 +21,6 @@ def test_a_name_is_taken_or_given_up(outcry: Outcry) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_people_are_called_by_their_names(trade: Outcry, make_wallet: Callable[[str], str]) -> None:
     alice, bob = (("--wallet", make_wallet(name)) for name in ("named", "unnamed"))
     for who in (alice, bob):
@@ -44,6 +43,26 @@ def test_people_are_called_by_their_names(trade: Outcry, make_wallet: Callable[[
     assert "UTC" in third
     trade("account", "name", "--give-up", *alice)
     assert trade("account", "--json", *alice)["name"] == ""
+
+
+@pytest.mark.long
+def test_money_goes_to_a_name_and_all_of_it_if_wanted(
+    trade: Outcry, make_wallet: Callable[[str], str]
+) -> None:
+    payer, payee = (("--wallet", make_wallet(name)) for name in ("payer", "payee"))
+    for who in (payer, payee):
+        trade("wallet", "deposit", "1", "BTC", *who)
+    trade("account", "name", "penny", *payee)
+    address = trade("account", "penny", "--json")["address"]
+    assert trade("account", "list", "@penny", "--json")["accounts"][0]["address"] == address
+    paid = trade("account", "transfer", "0.25", "BTC", "--to", "penny", *payer)
+    assert f"penny is {address}".lower() in paid.err.lower()
+    trade("account", "transfer", "ALL", "btc", "--to", "penny", *payer)
+    assert trade("account", "penny", "--json")["balances"][1]["free"] == "2"
+    assert "has no free BTC" in trade("withdraw", "all", "BTC", *payer, code=2).err
+    assert trade("withdraw", "all", "BTC", *payee, "--json")["amount"] == "2"
+    owned = trade("wallet", "balance", *payer, "--json")["tokens"][0]["chain"]
+    assert trade("wallet", "deposit", "all", "USD", *payer, "--json")["amount"] == owned
 
 
 @pytest.mark.long

@@ -117,7 +117,6 @@ except KeyboardInterrupt:
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_what_the_work_gives_and_raises_comes_out_as_itself() -> None:
     code, lines, complaints = outcome(
         """
@@ -166,7 +165,6 @@ except KeyboardInterrupt:
     ["os.read(os.pipe()[0], 1)", "while True: pass", "signal.raise_signal(signal.SIGINT)", "pass"],
     ids=["a prompt", "a computation", "twice", "at the end"],
 )
-@pytest.mark.essential
 def test_ctrl_c_interrupts_work_that_never_returns_to_the_loop(work: str) -> None:
     code, lines, complaints = outcome(
         f"""

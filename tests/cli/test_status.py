@@ -1,5 +1,6 @@
 """What `outcry status` says of a node, and what its operator is told to do next."""
 
+import re
 from typing import Any
 
 import pytest
@@ -17,6 +18,7 @@ from outcry.answers.node import (
 )
 from outcry.cli.doctor.diagnosis import diagnose
 from outcry.cli.status import _link_lines, _window_line, paused_line, protocol_line
+from outcry.client.synchronous import Trader
 from outcry.p2p.faults import AddressNotAllowed
 
 WELL = Status(
@@ -199,3 +201,25 @@ def test_the_line_says_what_is_in_force_and_what_comes(
     line = protocol_line(told)
     assert [part for part in said if part not in line] == []
     assert ("STOPS" in line) == (told is not None and told.stops_before_epoch > 0)
+
+
+@pytest.mark.long
+def test_the_cost_of_a_third_stands_beside_the_value_of_the_vault(outcry, outcry_node):
+    url = outcry_node.url
+    with (
+        Trader.connect(url, outcry_node.wallet(XOM=100)) as seller,
+        Trader.connect(url, outcry_node.wallet(USD=1_000)) as buyer,
+    ):
+        before = buyer.validators.takeover()
+        assert (before.stake_value, "XOM" in before.unpriced) == (None, True)
+        for trader, place in ((seller, seller.sell), (buyer, buyer.buy)):
+            trader.confirm(trader.authorize())
+            trader.confirm(place("XOM-USD", 10, 2))
+        priced = buyer.validators.takeover()
+        outcry_node.wallet(XOM=50, USD=7)
+        assert buyer.validators.takeover().vault_value - priced.vault_value == 107 * 10**6
+    shown = outcry("status", "--node", url).out
+    assert re.search(r"costs about [34],[\d.]+ XOM \([78],[\d.]+ USD\); the vault holds", shown)
+    # Its score gives the founder a weight of 8,750 to 10,000, and the cap lifts others by a tenth.
+    assert 8_750 / 2.3 < priced.stake / 10**8 < 10_010 / 2.3
+    assert priced.stake_value == 2 * priced.stake // 100

@@ -6,6 +6,8 @@ import runpy
 import signal
 import subprocess
 import sys
+from collections.abc import Callable
+from itertools import count
 from pathlib import Path
 
 import pytest
@@ -13,7 +15,9 @@ import trio
 
 import outcry
 from outcry import client
+from outcry.chat import Share
 from outcry.client import Trader, Wallet
+from outcry.node.api.hub import Hub
 from tests.client.single_node import ROOT, SingleNode
 from tests.released.examples import TODAY, each_edition
 
@@ -138,6 +142,19 @@ def test_the_market_is_made_and_watched(
     assert seen.startswith("BTC-USD: 69990 / 70010")
 
 
+@pytest.mark.process
+def test_the_market_maker_names_an_unknown_market_in_one_line(
+    network: SingleNode, tmp_path: Path
+) -> None:
+    wallet, path = Wallet.create(), tmp_path / "maker.json"
+    wallet.save(path, "secret", light=True)
+    network.bank.fund(wallet, 10**10)
+    trio.run(prepare, network, wallet)
+    words = [network.url, str(path), "BTC-USD,NO-USD", "70000,1", "0.05"]
+    with pytest.raises(AssertionError, match=r"^ *no market 'NO-USD' here"):
+        run(TODAY / "market_maker.py", *words, OUTCRY_PASSPHRASE="secret")
+
+
 @pytest.mark.parametrize(
     ("numbers", "sentence"),
     [
@@ -156,3 +173,125 @@ def test_the_market_maker_explains_a_wrong_start(
     monkeypatch.setattr(sys, "argv", ["", "no node", "no wallet", "BTC-USD", *numbers])
     with pytest.raises(SystemExit, match=sentence):
         runpy.run_path(str(TODAY / "market_maker.py"), run_name="__main__")
+
+
+@each_edition("signals.py")
+@pytest.mark.process
+def test_a_bot_shows_its_orders_as_signals(
+    network: SingleNode, tmp_path: Path, examples: Path
+) -> None:
+    wallets = {name: Wallet.create() for name in ("bot", "seller", "buyer")}
+    for name, wallet in wallets.items():
+        wallet.save(tmp_path / name, "secret", light=True)
+        network.bank.fund(wallet, 10**10)
+        trio.run(prepare, network, wallet)
+    words = [network.url, str(tmp_path / "bot"), "BTC-USD", "0.01"]
+    bot = begin(examples / "signals.py", *words, OUTCRY_PASSPHRASE="secret")
+    try:
+        trio.run(give_a_signal, network, wallets)
+    finally:
+        end(bot)
+
+
+async def give_a_signal(network: SingleNode, wallets: dict[str, Wallet]) -> None:
+    """Trade at ever higher prices until the bot has seen that, bought, and said so."""
+    with trio.fail_after(STEP_TIMEOUT_S):
+        async with (
+            Trader.connect(network.url, wallets["seller"]) as seller,
+            Trader.connect(network.url, wallets["buyer"]) as buyer,
+            Trader.connect(network.url, wallets["bot"]) as bot,
+            buyer.listen("BTC-USD") as messages,
+            trio.open_nursery() as nursery,
+        ):
+            nursery.start_soon(raise_prices, seller, buyer)
+            own = (item async for item in messages if item.account == "0x" + bot.address.hex())
+            signal = await anext(item async for item in own if isinstance(item.body, Share))
+            nursery.cancel_scope.cancel()
+            (order,) = await bot.placed_by(signal.body.transaction)
+            assert (order.side, order.size) == ("buy", order.filled)
+            with trio.CancelScope(shield=True):
+                await seller.wait_executed((await seller.cancel_all()).id)
+
+
+async def raise_prices(seller: Trader, buyer: Trader) -> None:
+    """Sell a part, and leave the rest to the bot."""
+    for thousands in count(80):
+        price = thousands * 1_000
+        await seller.wait_executed((await seller.sell("BTC-USD", "0.02", price)).id)
+        await buyer.wait_executed((await buyer.buy("BTC-USD", "0.01", price)).id)
+
+
+@pytest.fixture
+def subscribed(monkeypatch: pytest.MonkeyPatch) -> set[str]:
+    """The channels that have got a subscriber, on a node that is slow to subscribe to accounts."""
+    channels, subscribe = set(), Hub.subscribe
+
+    async def slowly(hub, topic, *others):
+        await trio.sleep(2 if topic.channel == "account" else 0)
+        subscription = await subscribe(hub, topic, *others)
+        channels.add(topic.channel)
+        return subscription
+
+    monkeypatch.setattr(Hub, "subscribe", slowly)
+    return channels
+
+
+@each_edition("answer.py", "notify.py")
+@pytest.mark.process
+def test_bots_answer_in_a_room_and_tell_an_owner_of_his_trades(
+    network: SingleNode, tmp_path: Path, examples: Path, subscribed: set[str]
+) -> None:
+    def is_ready() -> bool:
+        """Released bots greet before they subscribe, and miss a trade in between."""
+        assert "account" in subscribed or examples != TODAY
+        return "account" in subscribed
+
+    wallets = {name: Wallet.create() for name in ("bot", "owner", "other")}
+    for name, wallet in wallets.items():
+        wallet.save(tmp_path / name, "secret", light=True)
+        network.bank.fund(wallet, 10**10)
+        trio.run(prepare, network, wallet)
+    subscribed.clear()
+    words = [network.url, str(tmp_path / "bot")]
+    bots = [
+        begin(examples / "answer.py", *words, "BTC-USD", OUTCRY_PASSPHRASE="secret"),
+        begin(examples / "notify.py", *words, wallets["owner"].address, OUTCRY_PASSPHRASE="secret"),
+    ]
+    try:
+        trio.run(be_served, network, wallets, tmp_path, is_ready)
+    finally:
+        for bot in bots:
+            end(bot)
+
+
+async def be_served(
+    network: SingleNode, wallets: dict[str, Wallet], folder: Path, is_ready: Callable[[], bool]
+) -> None:
+    """Trade, hear of it, and ask for the price."""
+    bot = wallets["bot"].address
+    with trio.fail_after(STEP_TIMEOUT_S):
+        async with (
+            Trader.connect(network.url, wallets["owner"], evm=network.bank.url) as owner,
+            Trader.connect(network.url, wallets["other"]) as other,
+            owner.private(folder / "owner.private") as private,
+        ):
+            while not private.invitations:
+                await trio.sleep(0.05)
+            async with private.listen(bot) as messages:
+                await private.join(bot)
+                assert (
+                    await anext(messages)
+                ).text == "you will get a message for each of your trades"
+                while not is_ready():
+                    await trio.sleep(0.05)
+                await owner.wait_executed((await owner.sell("BTC-USD", "0.01", "50000")).id)
+                await other.wait_executed((await other.buy("BTC-USD", "0.01", "50000")).id)
+                assert (await anext(messages)).text == "sell 0.01 BTC-USD at 50000"
+                await owner.deposit("USD", "2")
+                assert (await anext(messages)).text == "deposited 2 USD"
+            async with owner.listen("BTC-USD") as messages:
+                await owner.say("BTC-USD", "price?")
+                async for message in messages:
+                    if message.text == "BTC-USD: 50000":
+                        break
+            await owner.cancel_all()

@@ -233,7 +233,6 @@ async def test_the_book_stream_follows_the_real_book(network: SingleNode, wallet
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_the_account_and_trades_streams_tell_what_happened(
     network: SingleNode, wallet: Wallet
 ) -> None:
@@ -254,7 +253,6 @@ async def test_the_account_and_trades_streams_tell_what_happened(
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_what_is_said_is_heard_once_and_signed(network: SingleNode, wallet: Wallet) -> None:
     heard: list[ChatView] = []
     with trio.fail_after(DEADLINE_S):

@@ -1,5 +1,7 @@
 """Orders in perpetual markets are made for positions, and a real validator takes them."""
 
+from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -22,7 +24,9 @@ from outcry.exchange.types.faults import TriggerReached
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.perpetuals.types.errors import LeverageTooHigh, NoPosition
 from tests.client.leveraged import DEADLINE_S, MARK, MARKET, POLL_S, move_mark, with_margin
-from tests.client.single_node import SingleNode
+from tests.client.single_node import SingleNode, local_network
+from tests.client.test_examples import begin, end
+from tests.released.examples import each_edition
 
 
 @pytest.fixture
@@ -113,3 +117,60 @@ async def test_a_stop_loss_closes_an_isolated_position_by_the_mark(network: Sing
         lost = 100_000 * 10**4 - (await trader.balances())[0].free
         funding = lost - (100 * 10**4 + 90_000 + 91_500)  # if a minute has ended
         assert -13 <= funding <= 10**4  # at the base rate a short gets 12.5 units
+
+
+async def move_until_published(network: SingleNode, owner: Trader, price: int) -> None:
+    """Move the mark, and wait for the channel `margin`: it skips marks that follow each other
+    quickly."""
+    ticks = owner.grid(MARKET).price(price)
+    async with owner.stream("margin", account=owner.wallet.address.lower()) as updates:
+        await anext(updates)
+        await move_mark(network, price)
+        async for update in updates:
+            if update.data["margins"][0]["positions"][0]["mark"] == ticks:
+                return
+
+
+@pytest.fixture
+def new_network(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SingleNode]:
+    """One whose clock nobody has advanced: a key that is authorized there can chat at once."""
+    with local_network(tmp_path_factory.mktemp("network")) as network:
+        yield network
+
+
+@each_edition("margin_warning.py")
+@pytest.mark.process
+async def test_a_bot_warns_once_in_each_episode(
+    new_network: SingleNode, tmp_path: Path, examples: Path
+) -> None:
+    network = new_network
+    network.steer("BTC", MARK)
+    wallet = Wallet.create()
+    wallet.save(tmp_path / "bot", "secret", light=True)
+    async with (
+        with_margin(network, wallet, 50_000) as maker,
+        with_margin(network, Wallet.create(), 100) as owner,
+        owner.private(tmp_path / "owner.private") as private,
+    ):
+        words = network.url, str(tmp_path / "bot"), owner.wallet.address
+        bot = begin(examples / "margin_warning.py", *words, OUTCRY_PASSPHRASE="secret")
+        try:
+            await move_mark(network, MARK)
+            await maker.confirm(await maker.sell(MARKET, "0.1", MARK))
+            await owner.confirm(await owner.perpetuals.set_leverage(MARKET, 100))
+            await owner.confirm(await owner.buy(MARKET, "0.1"))
+            with trio.fail_after(DEADLINE_S):
+                while not private.invitations:
+                    await trio.sleep(POLL_S)
+                async with private.listen(wallet.address) as messages:
+                    await private.join(wallet.address)
+                    assert "when a liquidation is near" in (await anext(messages)).text
+                    await move_mark(network, 59_500)  # an equity of 41, and 29.75 have to stay
+                    first = (await anext(messages)).text
+                    for price in (59_600, 59_480, MARK, 59_490):
+                        await move_until_published(network, owner, price)
+                    second = (await anext(messages)).text
+        finally:
+            await trio.to_thread.run_sync(end, bot)
+        assert first.startswith("your margin is near its liquidation: long 0.1 BTC, mark 59500, li")
+        assert "mark 59490" in second

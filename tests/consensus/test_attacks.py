@@ -381,7 +381,6 @@ def test_late_signatures_of_the_epoch_before_last_part_nobody_from_the_others():
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_report_links_of_a_double_end_the_watch_with_a_fault():
     """Nothing else of the double reaches anybody: no vote, no proposal."""
     world = World(4, seed=64, timing=BRISK)

@@ -47,7 +47,6 @@ def executed_everywhere(world, names):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_while_rounds_follow_each_other_reports_go_with_votes_and_proposals():
     world = Watched(5, seed=1, delay_ms=(13, 16))  # rounds are too slow to leave a gap
     trade(world, 200)

@@ -8,6 +8,7 @@ from contextlib import asynccontextmanager
 import trio
 
 from outcry.client import Trader, Wallet
+from outcry.devnet.load import run_load
 
 WAIT_S = 120
 POLL_S = 0.2
@@ -44,6 +45,17 @@ async def funded(cluster, number, node="v0"):
         await trader.wait_credited(await trader.deposit("USD", "1000"))
         await trader.confirm(await trader.authorize())
         yield trader
+
+
+async def start_load(cluster, genesis, plan, reports, task_status):
+    """For `nursery.start`, which returns when orders flow: funding their accounts takes any time.
+    The load's report is added to `reports`."""
+
+    def told(message):
+        if message.startswith("sending"):
+            task_status.started()
+
+    reports.append(await run_load(cluster.state, genesis, plan, told))
 
 
 class Command:

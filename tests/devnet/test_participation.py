@@ -1,6 +1,7 @@
 """Participation over many epochs: what a run shows, and that each check can fail."""
 
 from dataclasses import asdict, replace
+from statistics import mean
 
 import msgspec
 import pytest
@@ -130,6 +131,33 @@ def test_in_the_full_cast_those_who_fail_take_turns():
     for epoch, count in enumerate(failing, 1):
         gone = sum(epoch >= start for start in (FULL.leave + 5, FULL.stopped + 5))
         assert 3 * (count - gone) <= founders - gone + 3
+
+
+@pytest.fixture(scope="module")
+def crowded():
+    world = World(full_cast(0), blocks=BLOCKS_MIN, seed=8)
+    assert list(world.run(5)) == [1, 2, 3, 4, 5]
+    return world
+
+
+def test_blocks_of_censors_hold_links_of_their_friends_only_and_votes_that_certificates_show(
+    crowded,
+):
+    cast = full_cast(0)
+    places = {part.profile: set() for part in cast.parts}
+    for place, part in enumerate(cast.founders):
+        places[part.profile].add(place)
+    seen = {"censoring": 0, "colluding": 0, "diligent": 0}
+    late = {"censoring": [], "colluding": [], "diligent": []}
+    for block in crowded.members[0].decoded_blocks():
+        named = {link.author for link in block.links}
+        for profile in seen:
+            if block.author in places[profile]:
+                assert profile == "diligent" or named <= places[profile]
+                seen[profile] += profile != "diligent" or len(named) > 3
+                late[profile].append(len({vote.voter for vote in block.late} - places[profile]))
+    assert min(seen.values()) > 0
+    assert all(mean(late[who]) < mean(late["diligent"]) for who in ("censoring", "colluding"))
 
 
 def test_an_epoch_is_computed_again_from_its_blocks():

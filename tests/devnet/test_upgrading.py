@@ -24,6 +24,7 @@ from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from tests.devnet.newer_release import FOLLOWING, Greet, newer_release
 from tests.devnet.nodes import status, wait_for
 from tests.devnet.scenarios import WAIT_S
+from tests.waiting import recorded_block
 
 pytestmark = pytest.mark.cluster
 
@@ -58,6 +59,16 @@ def cluster(tmp_path, newer):
         made.rewire(Wiring(commands=newer))
         made.start_nodes()
         yield made
+
+
+async def assert_one_history(cluster):
+    height = (await status(cluster, "v0"))["height"]
+    seen = set()
+    for node in cluster.state.nodes:
+        await wait_for(cluster, node.name, lambda found: found["height"] >= height)
+        block = recorded_block(node.api, height)
+        seen.add((block["cid"], block["root"]))
+    assert len(seen) == 1
 
 
 def start_old_release(cluster, name):
@@ -111,7 +122,6 @@ async def funded(cluster, genesis, count):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_a_network_goes_over_to_a_newer_release(cluster, newer, tmp_path):
     command, genesis = newer_release(tmp_path), load_genesis(cluster.layout.genesis)
     [greeter] = await funded(cluster, genesis, 1)

@@ -106,7 +106,6 @@ def fatal_price(monkeypatch):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.essential
 def test_an_action_that_raises_is_paused_and_what_it_did_is_gone(monkeypatch):
     network = Network()
     plant(monkeypatch, Transfers, "act")
@@ -118,7 +117,6 @@ def test_an_action_that_raises_is_paused_and_what_it_did_is_gone(monkeypatch):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_repeating_the_trigger_costs_no_second_recovery(monkeypatch):
     network = Network()
     plant(monkeypatch, Transfers, "act")
@@ -131,7 +129,6 @@ def test_repeating_the_trigger_costs_no_second_recovery(monkeypatch):
 @pytest.mark.exhaustive
 @pytest.mark.usefixtures("fatal_price")
 @pytest.mark.parametrize("rules", RULES)
-@pytest.mark.essential
 def test_an_order_that_raises_pauses_its_market_until_operators_resume_it(rules):
     network = Network(RULES[rules])
     [order] = [one.order for one in network.run(network.alice.envelope(sell(900, 1))).events]
@@ -164,7 +161,6 @@ def test_waiting_orders_are_cancelled_if_they_cannot_follow_trades(monkeypatch):
 
 @pytest.mark.long
 @pytest.mark.usefixtures("fatal_price")
-@pytest.mark.essential
 def test_actions_that_belong_together_are_refused_together():
     network = Network()
     both = Together(), buy(5, 1, market=SECOND), buy(FATAL_PRICE, 1)
@@ -207,7 +203,6 @@ def test_a_loop_that_would_never_end_fails_at_its_bound(monkeypatch):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_money_out_of_nowhere_shows_at_the_end_and_pauses_the_action_that_made_it(monkeypatch):
     network = Network()
     monkeypatch.setattr(
@@ -218,7 +213,6 @@ def test_money_out_of_nowhere_shows_at_the_end_and_pauses_the_action_that_made_i
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_a_parent_order_that_raises_pauses_only_orders_of_its_kind(monkeypatch):
     network = Network()
     carol = network.newcomer()
@@ -261,7 +255,6 @@ def test_after_a_few_owners_it_is_paused_for_all_and_the_vault_still_serves(
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_a_request_through_the_vault_that_raises_does_not_hold_up_the_inbox(monkeypatch):
     network = Network()
     alice, bob = network.alice.address, network.bob.address
@@ -340,7 +333,6 @@ def test_a_resolution_ends_a_pause_with_the_next_epoch(monkeypatch):
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("kind", [Staking, Convictions])
-@pytest.mark.essential
 def test_epochs_that_a_paused_feature_misses_excuse_no_double_signature(monkeypatch, kind):
     network = Governed()
     with monkeypatch.context() as patch:

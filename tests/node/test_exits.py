@@ -56,6 +56,5 @@ def test_a_defect_alone_comes_out_as_it_is():
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_every_code_in_the_table_is_that_of_a_local_fault():
     assert set(_EXITS) <= {fault.code for fault in ERRORS.faults() if fault.is_local}

@@ -195,7 +195,6 @@ async def test_who_offers_what_it_does_not_give_keeps_nobody_from_asking_others(
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("signers", [0, 2])
-@pytest.mark.essential
 async def test_a_snapshot_that_too_few_have_signed_is_none(world, signers):
     wires = Wires()
     serve(world, wires, "a", world.directory / "old", world.signers[:signers])

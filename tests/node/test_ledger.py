@@ -401,7 +401,6 @@ def stored_batch(house, height):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_a_failed_block_is_stored_with_its_pauses_and_replayed_without_trials(
     house, monkeypatch
 ):

@@ -6,7 +6,7 @@ from functools import partial
 import pytest
 import trio
 
-from outcry.p2p import PeerUnreachable, open_network
+from outcry.p2p import Limits, PeerUnreachable, open_network
 from outcry.p2p._blocks import FOREIGN_BLOCK_BYTES_MAX, OWN_BLOCK_BYTES_MAX
 from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.storage import Index
@@ -105,6 +105,26 @@ async def test_a_peer_that_leaves_in_the_middle_ends_the_request(open_mesh):
                 )
                 await asked.wait()
                 await one.disconnect(two.peer_id)
+
+
+@pytest.mark.long
+async def test_thousands_of_blocks_can_be_asked_for_at_once(open_mesh):
+    limits = Limits(block_bytes=1e9, block_bytes_per_peer=1e9)
+    async with open_mesh(2, validators=1, limits=limits) as (one, two):
+        one.serve_blocks(reader_of(SMALL))
+        found = []
+
+        async def ask(first):
+            wanted = [cid_of(b"%d" % n) for n in range(first, first + 3_000)]
+            found.append(
+                await two.request_blocks(one.peer_id, [*wanted, *SMALL], deadline_ms=30_000)
+            )
+
+        with trio.fail_after(60):
+            async with trio.open_nursery() as nursery:
+                for first in (0, 1_500, 4_500):
+                    nursery.start_soon(ask, first)
+        assert found == [SMALL] * 3
 
 
 async def test_who_gives_up_leaves_others_what_they_asked_for(open_mesh):

@@ -186,7 +186,6 @@ async def test_strangers_leave_room_for_validators(make_config, stock_host, make
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_the_slot_of_an_inbound_connection_is_free_after_its_end(
     make_config, stock_host, make_seed
 ):

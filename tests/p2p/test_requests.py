@@ -72,7 +72,6 @@ async def test_a_refusal_carries_the_handlers_code_and_sentence(open_mesh):
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("request_bytes", [b"bug", b"local"])
-@pytest.mark.essential
 async def test_a_handler_that_fails_refuses_and_is_contained(open_mesh, request_bytes):
     async with open_mesh(2) as (server, asker):
         serve(server)

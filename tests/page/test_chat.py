@@ -8,13 +8,15 @@ from contextlib import ExitStack, contextmanager
 import pytest
 from playwright.sync_api import expect
 
-from outcry.chat import React, Say
+from outcry.chat import Ban, Edit, Hide, Pin, React, Retract, Say
 from outcry.client import Wallet
 from outcry.client.synchronous import Trader
 from outcry.exchange.envelope import Scope
 from outcry.primitives.ipfs.cid import from_text
 from tests.page.browser import PHONE, serious_faults
 from tests.page.wallet import funded_many
+
+MARKET = "XOM-USD"
 
 SCRIPTS = '<script>window.ran=1</script><img src=x onerror="window.ran=1"><a href="//a.test">a</a>'
 HOSTILE = {
@@ -46,12 +48,12 @@ LAYOUT = """(chat) => {
 @pytest.fixture(scope="module")
 def wallets(cluster):
     """New accounts that can pay the bond of a room; each test takes its own."""
-    return iter(funded_many(cluster.layout, 4, {"XOM": 100_000}))
+    return iter(funded_many(cluster.layout, 10, {"XOM": 100_000}))
 
 
 @pytest.fixture
 def program(cluster, wallets):
-    """A function for a new trader of the SDK, on the last node."""
+    """A function for a trader of the SDK, by default a new one, on the last node."""
 
     @contextmanager
     def connected(holder):
@@ -61,7 +63,7 @@ def program(cluster, wallets):
             yield trader
 
     with ExitStack() as stack:
-        yield lambda: stack.enter_context(connected(next(wallets)))
+        yield lambda holder=None: stack.enter_context(connected(holder or next(wallets)))
 
 
 def fresh(word):
@@ -96,9 +98,124 @@ def message(page, text):
     return page.get_by_role("log").get_by_role("article").filter(has=words)
 
 
+def act(page, text, deed):
+    message(page, text).get_by_role("button", name="Actions").press("Enter")
+    page.get_by_role("dialog").get_by_role("button", name=deed).click()
+
+
 def heard(messages, kind, text=""):
     """The next message of a kind that the SDK has checked."""
     return next(one for one in messages if isinstance(one.body, kind) and text in one.text)
+
+
+def test_two_browsers_and_a_program_talk_in_a_markets_room(sign_in, wallets, program):
+    sdk, name, hello = program(), fresh("ann_"), fresh("hello ")
+    ann, bob = (sign_in(node, wallet=next(wallets), path=f"#/trade/{MARKET}") for node in (0, -1))
+    ann.get_by_role("button", name="Your name and chat settings").click()
+    ann.get_by_role("textbox", name="Your name").fill("<b>ann</b>")
+    ann.keyboard.press("Enter")
+    expect(ann.get_by_role("dialog")).to_contain_text("A name has 3 to 20 characters")
+    ann.get_by_role("textbox", name="Your name").fill(name)
+    ann.keyboard.press("Enter")
+    expect(ann.get_by_role("dialog")).to_contain_text(f"You are called {name}.")
+    ann.keyboard.press("Escape")
+
+    with sdk.listen(MARKET) as stream:
+        messages = (one for one in stream if one.account == ann.wallet.address.lower())
+        field(ann).fill("hel")
+        expect(bob.get_by_text(f"{name} is writing")).to_be_visible()
+        write(ann, hello)
+        first = heard(messages, Say)
+        assert first.text == hello
+        expect(message(bob, hello)).to_have_accessible_name(name)
+
+        act(bob, hello, "Reply")
+        write(bob, f"re {name}")
+        expect(message(ann, f"re {name}")).to_contain_text(hello)
+        expect(ann.locator(".messages > [aria-live=polite]")).to_contain_text(f"writes: re {name}")
+        expect(bob.locator(".messages > [aria-live=polite]")).to_be_empty()
+
+        sdk.say(MARKET, React(from_text(first.cid), "🚀"))
+        message(ann, hello).get_by_role("button", name="🚀 1").click()
+        assert heard(messages, React).body == React(from_text(first.cid), "🚀")
+        message(ann, hello).get_by_role("button", name="🚀 2", pressed=True).click()
+        heard(messages, Retract)
+        expect(message(bob, hello).get_by_role("button", name="🚀 1")).to_be_visible()
+
+        field(ann).fill("half a thought")
+        act(ann, hello, "Edit")
+        field(ann).fill(f"{hello}, all")
+        field(ann).press("Enter")
+        expect(field(ann)).to_have_value("half a thought")
+        assert heard(messages, Edit).body == Edit(from_text(first.cid), f"{hello}, all")
+        expect(message(bob, f"{hello}, all")).to_contain_text("edited")
+
+    act(ann, hello, "Delete")
+    expect(bob.get_by_text(hello)).to_have_count(0)
+    ann.reload()
+    expect(field(ann)).to_have_value("half a thought")
+
+    sdk.say(MARKET, f"{hello} for a moment", lasts_s=4)
+    expect(message(bob, hello)).to_contain_text("until")
+    expect(message(bob, hello)).to_have_count(0)
+
+    act(ann, f"re {name}", "Author")
+    ann.get_by_role("button", name="Mute").click()
+    expect(message(ann, f"re {name}")).to_have_count(0)
+    ann.get_by_role("button", name="Your name and chat settings").click()
+    ann.get_by_role("button", name="Unmute").click()
+    ann.keyboard.press("Escape")
+    expect(message(ann, f"re {name}")).to_be_visible()
+
+
+def test_moderators_decide_and_anybody_reads_the_history(sign_in, visit, wallets, program):
+    wallet, owner, guests = next(wallets), program(), [program() for _ in range(5)]
+    room = open_room(
+        owner, about="<i>All</i> welcome", moderators=[bytes.fromhex(wallet.address[2:])]
+    )
+    oldest = owner.say(room, "the first word")
+    for number in range(50):
+        guests[number % 5].say(room, f"word {number}.")
+    owner.say(room, Pin(from_text(oldest), True))
+
+    reader = visit(-1)
+    enter(reader, room)
+    expect(reader.get_by_role("button", name="Connect a wallet to write")).to_be_visible()
+    expect(message(reader, "word 49.")).to_be_in_viewport()
+    reader.get_by_role("button", name="Pinned: 1").click()
+    expect(reader.get_by_role("dialog")).to_contain_text("the first word")
+    reader.keyboard.press("Escape")
+    reader.get_by_role("button", name="Search").click()
+    reader.get_by_role("textbox", name="Words").fill("FIRST")
+    reader.keyboard.press("Enter")
+    expect(reader.get_by_role("dialog").get_by_role("article")).to_have_text([re.compile("first")])
+    reader.keyboard.press("Escape")
+    reader.get_by_role("button", name="Show older messages").click()
+    expect(reader.get_by_role("log").get_by_role("article")).to_have_count(51)
+    expect(message(reader, "word 1.")).to_be_in_viewport()
+    message(reader, "word 1.").get_by_role("button", name="Actions").press("ArrowDown")
+    expect(message(reader, "word 2.").get_by_role("button", name="Actions")).to_be_focused()
+
+    reader.get_by_role("tab", name=MARKET).click()
+    owner.say(room, "buy my coin")
+    reader.get_by_role("tab", name="Rooms 1 unread").click()
+    expect(reader.get_by_role("log").get_by_text("New", exact=True)).to_be_visible()
+    expect(reader.get_by_role("tab", name="Rooms", exact=True)).to_be_visible()
+
+    moderator = sign_in(wallet=wallet)
+    enter(moderator, room)
+    message(moderator, "buy my coin").get_by_role("button", name="Actions").press("Enter")
+    moderator.get_by_role("textbox", name="Reason").fill("spam")
+    moderator.get_by_role("button", name="Hide").click()
+    expect(message(reader, "Hidden by a moderator: spam")).to_be_visible()
+    expect(reader.get_by_text("buy my coin")).to_have_count(0)
+    with owner.listen(room) as messages:
+        assert heard(messages, Hide).body.reason == "spam"
+        act(moderator, "Hidden by", "Ban")
+        assert heard(messages, Ban).body.account == owner.address
+    owner.say(room, "buy it now")
+    expect(message(reader, "the author was banned")).to_be_visible()
+    assert serious_faults(reader) == []
 
 
 def test_what_people_write_stays_text_and_in_its_place(sign_in, wallets, program):

@@ -13,7 +13,7 @@ from outcry.client.synchronous import Trader
 from outcry.exchange.envelope import Scope
 from outcry.primitives.evm.calldata import calldata
 from tests.page.browser import PHONE
-from tests.page.wallet import MAINNET, NAME, BrowserWallet, funded, install
+from tests.page.wallet import MAINNET, NAME, BrowserWallet, connect, funded, install
 
 SIGN, SEND = "eth_signTypedData_v4", "eth_sendTransaction"
 SWITCH, ADD = "wallet_switchEthereumChain", "wallet_addEthereumChain"
@@ -214,6 +214,36 @@ def test_a_key_outlives_a_reload_and_ends_with_its_time_or_a_revocation(cluster,
     expect(button(bar, "Connect")).to_be_visible()
     assert not any(one["scope"] for one in keys_of(cluster, wallet))
     assert stored_secrets(page) == []
+
+
+def test_any_account_can_be_watched_and_a_wallet_need_not_announce_itself(cluster, visit):
+    wallet = funded(cluster.layout, {"USD": 12})
+    name = f"w{wallet.address[2:12].lower()}"
+    with Trader.connect(cluster.state.nodes[0].api, Wallet.from_hex(wallet.secret)) as owner:
+        owner.wait_executed(owner.authorize(Scope.TRANSFER | Scope.CHAT).id)
+        owner.wait_executed(owner.names.take(name).id)
+    page = visit(before=lambda page: install(page, wallet, announced=False))
+    bar, dialog = page.get_by_role("banner"), page.get_by_role("dialog")
+    button(bar, "Connect").click()
+    for who, told in [("0x12", "copy the whole address"), ("nobody_at_all", "Nobody has the name")]:
+        dialog.get_by_label("Address or name").fill(who)
+        button(dialog, "Watch").click()
+        expect(dialog).to_contain_text(told)
+    dialog.get_by_label("Address or name").fill(name)
+    button(dialog, "Watch").click()
+    expect(open_account(page)).to_contain_text(wallet.address.lower())
+    button(dialog, "Stop watching").click()
+    button(bar, "Connect").click()
+    dialog.get_by_label("Address or name").fill(f" {wallet.address} ")
+    button(dialog, "Watch").click()
+    expect(bar).to_contain_text(f"Watching{name}")
+    page.reload()
+    expect_free(page, "USD", "12")
+    expect(button(page, "Withdraw USD")).to_have_count(0)
+    assert wallet.asked() == []
+
+    connect(page, "Browser wallet")
+    expect(button(page, "Withdraw USD")).to_be_enabled()
 
 
 def test_what_a_wallet_says_of_itself_stays_text(cluster, visit):

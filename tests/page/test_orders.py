@@ -1,21 +1,25 @@
 """Orders in a spot market: the form, the rows, and what a trader is told."""
 
 import re
+from decimal import Decimal
 
 import pytest
 from playwright.sync_api import expect
 
-from tests.page.trading import Form, cell, press, program, rows
+from outcry import Lifetime
+from tests.page.trading import Form, cell, press, program, rows, show
 from tests.page.wallet import funded_many
 
 MARKET = "XOM-USD"
 PATH = f"#/trade/{MARKET}"
+SUBMISSIONS = re.compile(r"/v1/envelopes(\?|$)")
+SETTLED = re.compile("Committed|Final")
 LAPTOP = {"viewport": {"width": 1366, "height": 768}}
 
 
 @pytest.fixture(scope="module")
 def wallets(cluster):
-    return iter(funded_many(cluster.layout, 2, {"USD": 1_000, "XOM": 10_000}))
+    return iter(funded_many(cluster.layout, 5, {"USD": 1_000, "XOM": 10_000}))
 
 
 @pytest.fixture(scope="module")
@@ -25,6 +29,13 @@ def other(cluster, wallets):
         trader.confirm(trader.buy(MARKET, "100", "0.9"))
         trader.confirm(trader.sell(MARKET, "100", "1.1"))
         yield trader
+
+
+def sell_down_to(trader, price, lots):
+    """Take all bids above a price, and about so many lots at that price."""
+    grid = trader.grid(MARKET)
+    above = sum(size for ticks, size in trader.book(MARKET).bids if ticks > grid.price(price))
+    trader.confirm(trader.sell(MARKET, grid.size_text(above + lots), price, lifetime=Lifetime.IOC))
 
 
 def orders(page, *texts):
@@ -88,3 +99,49 @@ def test_the_form_tells_what_an_order_costs_and_sends_it_once(sign_in, wallets, 
     expect(cell(orders(page, "0.4500"), "Status")).to_have_text("Cancelled")
     sent = other.account_orders(bytes.fromhex(page.wallet.address[2:]), closed=True)
     assert [order.price for order in sent] == [4_500, 4_000, 29_999]
+
+
+def test_an_order_is_followed_to_its_end(cluster, sign_in, wallets, other):
+    page = sign_in(wallet=next(wallets), path=PATH)
+    form, held = Form(page), []
+    press(form.element, "More")
+
+    # A program of the same owner takes the money while an order is on its way.
+    page.route(SUBMISSIONS, lambda route: held.append(route), times=1)
+    form.choose("Post-only")
+    with page.expect_request(SUBMISSIONS):
+        form.place(price="0.5", size="1500")
+    expect(cell(orders(page, "Post-only"), "Status")).to_have_text("Sending…")
+    with program(cluster, page.wallet) as rival:
+        rival.confirm(rival.buy(MARKET, "5000", "0.1"))
+        held[0].continue_()
+        expect(orders(page, "Refused")).to_contain_text("Deposit more, cancel other orders")
+
+    form.choose("GTC")
+    form.place(price="0.95", size="500", take_profit="2", stop_loss="0.2")
+    expect(orders(page, "Waits for its entry")).to_have_count(2)
+    sell_down_to(other, "0.95", 20_000)
+    (entry,) = other.account_orders(bytes.fromhex(page.wallet.address[2:]))
+    first = Decimal(entry.filled) / 100
+    expect(cell(orders(page, "Partly filled"), "Filled")).to_have_text(f"{first:.2f}")
+    sell_down_to(other, "0.95", 50_000)
+    expect(cell(orders(page, "Take-profit", "Open"), "Size")).to_have_text("499.50")
+    other.confirm(other.withdraw("USD", "10"))  # so that a rollup block is due
+    expect(cell(orders(page, "Limit", "Filled"), "Progress")).to_have_text(SETTLED)
+
+    page.reload()
+    expect(orders(page, "Refused")).to_contain_text("Deposit more, cancel other orders")
+    press(orders(page, "Take-profit", "Open"), "Proof")
+    expect(page.get_by_role("dialog")).to_contain_text("verify-order")
+    page.keyboard.press("s")
+    page.keyboard.press("Escape")
+    expect(form.send).to_have_text("Buy XOM")
+    show(page, "Fills")
+    expect(cell(rows(page, "Fills"), "Role")).to_have_text(["Maker", "Maker"])
+    expect(cell(rows(page, "Fills").last, "Fee")).to_have_text(f"{first / 1_000} XOM")
+    press(rows(page, "Fills").last, "Share")
+    expect(page.get_by_role("dialog")).to_contain_text("Everyone can see this order")
+    page.keyboard.press("Escape")
+    show(page, "Orders")
+    page.get_by_role("button", name="Cancel all").click()
+    expect(orders(page, "Cancelled", "Sell")).to_have_count(2)

@@ -7,7 +7,7 @@ import pytest
 from playwright.sync_api import expect
 
 from outcry.devnet.steering import steer
-from tests.page.browser import serious_faults
+from tests.page.browser import PHONE, serious_faults
 from tests.page.trading import Form, cell, fact, number, press, program, rows, show
 from tests.page.wallet import funded_many
 
@@ -20,7 +20,7 @@ PRICE = re.compile(r"\d\.\d\d$")
 
 @pytest.fixture(scope="module")
 def wallets(cluster):
-    return iter(funded_many(cluster.layout, 2, {"USD": 10_000}))
+    return iter(funded_many(cluster.layout, 4, {"USD": 10_000}))
 
 
 @pytest.fixture(scope="module")
@@ -110,3 +110,46 @@ def test_a_newcomer_opens_protects_and_closes_a_position(sign_in, wallets, maker
     expect(fact(page, "Equity")).to_have_text("0.00 USD")
     show(page, "Orders")
     expect(rows(page, "Orders", "Position closed")).to_have_count(2)
+
+
+def test_an_isolated_position_warns_and_is_saved_on_a_phone(cluster, sign_in, wallets, mark):
+    page = sign_in(wallet=next(wallets), path=PATH, screen=PHONE)
+    form, position = Form(page), rows(page, "Positions", "Isolated")
+    press(page, "Sell")
+    form.choose("Isolated", "Market")
+    form.element.get_by_label("Leverage").select_option("100")
+    form.fill(size="2")
+    expect(fact(form.element, "Liquidation price")).to_have_text(PRICE)
+    form.send.tap()
+    press(page, "Buy")
+    form.choose("Limit")
+    form.fill(price=str(mark - 300), size="0.5")
+    expect(fact(form.element, "Margin")).to_have_text("0.00 USD")  # it only closes
+    form.send.tap()
+
+    show(page, "Positions")
+    expect(cell(position, "Size")).to_have_text("Short 2.000")
+    liquidation = number(cell(position, "Liquidation"))
+    steer(cluster.layout, {"ETH": str(liquidation - 4)})
+    alarm = page.get_by_role("tabpanel").get_by_text("close to liquidation")
+    expect(alarm).to_be_visible()
+    expect(page.locator(".notices")).to_contain_text("close to liquidation")
+    assert serious_faults(page) == []
+    press(position, "Margin")
+    send(page, "Add to the margin", amount=1_000)
+    expect(alarm).to_be_hidden()
+    assert number(cell(position, "Liquidation")) > liquidation + 490
+    steer(cluster.layout, {"ETH": str(mark)})
+
+    page.reload()
+    show(page, "Orders")
+    order = rows(page, "Orders", "Isolated", "0.500")
+    expect(cell(order, "Status")).to_have_text("Open")
+    page.get_by_role("button", name="Cancel all").tap()
+    expect(cell(order, "Status")).to_have_text("Cancelled")
+    show(page, "Positions")
+    press(position, "Close")
+    send(page, "Close at the market")
+    expect(position).to_have_count(0)
+    show(page, "Fills")
+    expect(cell(rows(page, "Fills", "Isolated"), "Side").first).to_have_text("Buy")

@@ -38,6 +38,27 @@ def test_a_position_that_the_book_no_longer_takes_keeps_its_margin_and_stop_loss
         assert ann.withdraw_all().failed == ann.order_numbers() == []
 
 
+def test_closing_a_position_at_a_bad_limit_is_warned_of(node, run):
+    with invested(node, person.positions) as ann:
+        for line in (
+            "position close ETH-PERP 50% --price 300",
+            "position close ETH-PERP --price 300 --all-accounts --yes",
+        ):
+            assert "90% below the index price of 3000. You could lose about 135 " in run(ann, line)
+        assert "below the index" not in run(ann, "position close BTC-PERP 50%")
+        assert "lose about 270 " in run(ann, "order place BTC-PERP sell all 6000 --reduce-only")
+
+
+def test_a_revoked_trading_key_stays_revoked(node):
+    with invested(node, person.orders) as ann:
+        ann.confirm(ann.authorize(Scope(0)))
+        assert ann.withdraw_all().is_complete
+        key = ann.account(ann.address).key(ann.wallet.trading.public)
+        assert key is None or not key.scope
+        with pytest.raises(NotOwnAccounts):
+            ann.subaccount(2).withdraw_all()
+
+
 def test_each_run_frees_what_the_node_lets_it_read(node, monkeypatch):
     with invested(node, person.orders) as ann:
         with pytest.raises(NotOwnAccounts):

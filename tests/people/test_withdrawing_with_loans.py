@@ -37,3 +37,10 @@ def test_a_failed_repayment_keeps_its_token_and_the_next_run_repays_from_the_acc
         assert not any(position.debt for position in private.positions())
         report = ann.withdraw_all()
         assert report.is_complete, str((report.failed, report.left))
+
+
+def test_lent_money_that_a_repayment_frees_is_redeemed_in_the_same_run(node):
+    with invested(node, person.notes, person.loans) as ann:
+        person.keep_too_little_to_repay(ann)
+        report = ann.withdraw_all()
+        assert report.is_complete, str((report.failed, report.left))

@@ -205,3 +205,38 @@ def test_the_installed_kernel_needs_no_compiler(environment: Path, switch: str) 
     python = environment / "bin" / "python"
     told = run(python, "-I", "-c", program, cwd=Path("/"), CC="false", OUTCRY_KERNEL=switch)
     assert Path(told.strip()).is_relative_to(environment.resolve())
+
+
+def test_a_program_beside_files_with_the_names_of_packages_imports_outcry(
+    environment: Path, tmp_path: Path
+) -> None:
+    for package in PACKAGES:
+        (tmp_path / f"{package}.py").write_text("raise ImportError('this is the bot's own')\n")
+    (tmp_path / "storage.py").unlink()
+    (tmp_path / "storage").mkdir()
+    (tmp_path / "bot.py").write_text(
+        "from outcry import Trader, Wallet\nprint(Trader.__module__)\n"
+    )
+    assert run(environment / "bin" / "python", "bot.py", cwd=tmp_path) == "outcry.client.trader\n"
+
+
+def test_a_clone_can_be_installed_by_its_address(tmp_path: Path) -> None:
+    """As `pip install git+https://...`; what is committed is what is installed."""
+    run("git", "clone", "-q", "--no-hardlinks", ROOT, tmp_path / "clone", cwd=tmp_path)
+    source = f"git+file://{tmp_path / 'clone'}"
+    install = ["install", "--no-deps", "--no-build-isolation", "--no-cache-dir", "--no-compile"]
+    pip = [sys.executable, "-m", "pip", *install, "--target", tmp_path / "site", source]
+    run(*pip, cwd=tmp_path, CC="false")
+    assert not list((tmp_path / "site").rglob("*.so"))  # the kernel needs a compiler
+    found = {path.name for path in (tmp_path / "site").iterdir() if path.suffix != ".dist-info"}
+    assert found <= {"outcry", "bin"}
+    assert (tmp_path / "site" / "outcry" / "client" / "trader.py").is_file()
+    assert not (tmp_path / "site" / "outcry" / "node" / "page").exists()  # it needs a registry
+    doctor = "sh", "-c", "! site/bin/outcry doctor --installation"
+    told = run(*doctor, cwd=tmp_path, CC="false", PYTHONPATH=str(tmp_path / "site"))
+    for part in ("kernel is", "compiled modules are", "batching library is", "trading page is"):
+        assert f"the {part} missing" in told
+    assert "-m pip install . in a clone" in told
+    told = run("sh", "-c", '"$0" scripts/page 2>&1', sys.executable, cwd=tmp_path / "clone")
+    assert "this goes on without the trading page" in told
+    assert "next: repeat this where the npm registry can be reached" in told

@@ -34,7 +34,7 @@ from tests.rehearsal.test_seccomp import python_under
 from tests.released.stored_network import RELEASES
 from tests.sizes import sized
 
-pytestmark = [pytest.mark.cluster, pytest.mark.essential]
+pytestmark = pytest.mark.cluster
 
 EPOCH_S = 10
 ORDERS_PER_SECOND = sized(4, 100)

@@ -13,7 +13,7 @@ from tests.released.stored_network import FIRST_RELEASE, unpack
 from tests.released.upgrading import upgrade
 from tests.waiting import wait_until
 
-pytestmark = [pytest.mark.cluster, pytest.mark.essential]
+pytestmark = pytest.mark.cluster
 
 
 def predecessor_starts(cluster, name):

@@ -8,7 +8,7 @@ from tests.released.checks import check_goes_on
 from tests.released.stored_network import unpack
 from tests.released.upgrading import upgrade
 
-pytestmark = [pytest.mark.cluster, pytest.mark.essential]
+pytestmark = pytest.mark.cluster
 
 
 def test_it_answers_as_stored_and_its_people_trade_and_withdraw(tmp_path):

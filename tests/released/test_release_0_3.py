@@ -23,7 +23,7 @@ from tests.released.stored_network import unpack
 from tests.released.upgrading import upgrade
 from tests.waiting import wait_until
 
-pytestmark = [pytest.mark.cluster, pytest.mark.essential]
+pytestmark = pytest.mark.cluster
 
 DOLLAR = 10**6
 

@@ -10,7 +10,7 @@ import trio
 from tests.released.checks import check_goes_on, trade_in_the_proven_market
 from tests.released.stored_network import unpack
 
-pytestmark = [pytest.mark.cluster, pytest.mark.essential]
+pytestmark = pytest.mark.cluster
 
 ROOT = Path(__file__).resolve().parents[2]
 START_TIMEOUT_S = 900  # it includes the epochs of an upgrade

@@ -19,7 +19,6 @@ RELEASE = HERE / RELEASES[-1]
 
 
 @pytest.mark.process
-@pytest.mark.essential
 def test_no_name_argument_command_or_option_is_gone() -> None:
     command = [sys.executable, HERE / "surface.py", RELEASE / "surface.json"]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)

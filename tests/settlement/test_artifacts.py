@@ -72,7 +72,6 @@ def test_an_artifact_that_does_not_exist_is_named():
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_another_compiler_is_refused(monkeypatch):
     monkeypatch.setattr("vyper.__version__", "0.4.2")
     with pytest.raises(CompilerMissing, match=COMPILER_VERSION):

@@ -1,6 +1,7 @@
 """What a node reads from the chain: consistent, cheap when nothing happened, never believed."""
 
 import json
+import re
 import threading
 
 import pytest
@@ -40,6 +41,25 @@ def chain(evm, bench, open_chain):
 def mine(bench, blocks=1):
     for _ in range(blocks):
         bench.web3.provider.make_request("evm_mine", [])
+
+
+async def test_a_view_holds_the_entries_of_one_block(chain, bench):
+    empty = await chain.entries_view(0, 10)
+    assert (empty.count, empty.accumulator, empty.entries) == (0, bytes(32), [])
+    receipts = [bench.send("deposit", i % 2, 5 + i, OWNER) for i in range(3)]
+    view = await chain.entries_view(0, 10)
+    assert view.number == receipts[-1].block
+    assert view.hash == bytes(bench.web3.eth.get_block(view.number)["hash"])
+    accumulator = bytes(32)
+    for i, entry in enumerate(view.entries):
+        accumulator = anchors.entry_accumulator(accumulator, i, 0, ACCOUNT, i % 2, 5 + i)
+        assert (entry.index, entry.kind, entry.account, entry.token) == (i, 0, ACCOUNT, i % 2)
+        assert (entry.units, entry.accumulator) == (5 + i, accumulator)
+    assert (view.count, view.accumulator) == (3, accumulator)
+    assert [d.index for d in (await chain.entries_view(1, 1)).entries] == [1]
+    assert (await chain.entries_view(3, 10)).entries == []
+    assert (await chain.entries_view(99, 10)).entries == []
+    assert (await chain.head()).number == view.number
 
 
 async def test_an_entry_counts_when_it_is_deep_enough(evm, bench, open_chain):
@@ -139,6 +159,33 @@ def test_an_entry_that_no_vault_can_have_is_a_contradiction(made_up):
 def test_a_number_that_no_chain_has_is_a_contradiction(number):
     with pytest.raises(ChainContradiction):
         settlement.reading.integer(number)
+
+
+@pytest.mark.long
+async def test_entries_that_a_reorganisation_took_back_are_forgotten(
+    bench, make_bench, make_relay, open_chain
+):
+    # Two vaults play the two forks: the endpoint swaps their addresses in what it carries.
+    fork = make_bench()
+    fork.fund()
+    relay = make_relay()
+    chain = open_chain([relay.url], bench.deployment)
+    for units in (5, 6, 7):
+        bench.send("deposit", 0, units, OWNER)
+        fork.send("deposit", 0, units + (units > 5), OWNER)
+    assert [d.units for d in (await chain.entries_view(0, 10)).entries] == [5, 6, 7]
+    ours, theirs = (b.vault.address.lower()[2:].encode() for b in (bench, fork))
+
+    def swap(call, forward):
+        body = re.sub(ours, theirs, json.dumps(call).encode(), flags=re.IGNORECASE)
+        return forward(body).replace(theirs, ours)
+
+    relay.twist = swap
+    mine(bench)
+    view = await chain.entries_view(0, 10)
+    assert [d.units for d in view.entries] == [5, 7, 8]
+    assert view.accumulator == fork.ask("accumulator_at", 3)
+    assert chain.statistics().resets == 1
 
 
 async def test_the_next_endpoint_answers_when_the_first_dies(bench, make_relay, open_chain):

@@ -10,6 +10,7 @@ from web3.exceptions import ContractLogicError, Web3RPCError
 from outcry.evm import sending
 from outcry.primitives import bls
 from outcry.primitives.evm import anchors, keccak_tree
+from outcry.primitives.evm.balances import balance_leaf
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement import Chain, Deployer, Deployment, dev_key
 from outcry.settlement.deployment import TokenPlan
@@ -245,6 +246,29 @@ async def test_a_signature_is_looked_at_before_anything_is_sent(chain, shared):
         await chain.post_rollup(shared.statement(), [b"", b""], shared.signers, 0, bytes(96))
     assert caught.value.code == "E720"
     assert chain.statistics().sent == 0
+
+
+@pytest.mark.long
+async def test_after_the_end_everybody_is_paid(evm, make_bench, open_chain):
+    bench = make_bench(silence_s=60)
+    bench.fund()
+    chain = open_chain(evm.url, key=dev_key(0), bench=bench)
+    await chain.deposit(0, 30, chain.address)
+    leaf = balance_leaf(0, TRADER.address, (20, 10))
+    bench.commit(bench.statement(balance_root=leaf))
+    await chain.deposit(0, 7, TRADER.address)
+    with pytest.raises(TransactionReverted, match="not due"):
+        await chain.stop()
+    bench.advance(100)
+    assert not await chain.is_stopped()
+    await chain.stop()
+    assert await chain.is_stopped()
+    before, scale = await chain.token_balance(0, TRADER.address), bench.deployment.tokens[0].scale
+    await chain.exit(0, TRADER.address, (20, 10), 0, [])
+    assert await chain.token_balance(0, TRADER.address) == before + 20 * scale
+    before = await chain.token_balance(0, chain.address)
+    await chain.refund(1, TRADER.address, 0, 7)
+    assert await chain.token_balance(0, chain.address) == before + 7 * scale
 
 
 async def test_a_chain_without_a_key_only_reads(evm, shared):

@@ -284,6 +284,30 @@ def test_what_is_no_post_of_known_length_is_refused(evm, result, request_bytes, 
     assert result("eth_chainId") == hex(CHAIN_ID)
 
 
+def test_kill_minus_nine_in_the_middle_of_sending_leaves_whole_blocks(own_evm):
+    client = f"""
+from outcry.settlement import dev_key
+from outcry.settlement.endpoints import Endpoints
+from outcry.settlement.sender import Sender
+sender = Sender(Endpoints([{own_evm.url!r}]), dev_key(1), {CHAIN_ID})
+while True:
+    print(sender.submit(bytes([51]) * 20, b"", 1).hashes[0].hex(), flush=True)
+"""
+    flood = subprocess.Popen([sys.executable, "-c", client], cwd=ROOT, stdout=subprocess.PIPE)
+    answered = [flood.stdout.readline().strip() for _ in range(8)]
+    own_evm.kill()
+    flood.kill()
+    rest = [line for line in flood.stdout.read().splitlines() if len(line) == 64]
+    flood.wait()
+    own_evm.start()
+    web3, sender = sender_on(own_evm.url)
+    for tx in [*answered, *rest]:
+        assert web3.eth.get_transaction_receipt(bytes.fromhex(tx.decode()))["status"] == 1
+    head = web3.eth.block_number
+    assert web3.eth.get_balance(web3.to_checksum_address(b"\x33" * 20)) == head
+    assert web3.eth.get_transaction_count(web3.to_checksum_address(sender.address)) == head
+
+
 def test_a_state_directory_serves_one_process(evm):
     command = [sys.executable, "-m", "outcry.settlement.evm", "--state", str(evm.state)]
     second = subprocess.run(command, cwd=ROOT, capture_output=True, check=False)

@@ -25,6 +25,7 @@ from tests.settlement.manners import (
     Congested,
     Elsewhere,
     Forgetful,
+    HidesLogs,
     Indexing,
     Overloaded,
     StaleCount,
@@ -284,6 +285,18 @@ async def test_what_is_final_counts_where_its_state_is_forgotten(served, bench, 
         view = await chain.entries_view(2, 10)
         assert (view.number, view.rollup) == (final + 2, 2)
         assert [entry.units for entry in view.entries] == [7]
+
+
+@pytest.mark.long
+async def test_logs_left_out_are_noticed_where_the_state_is_forgotten(served, bench):
+    for units in (5, 6):
+        bench.send("deposit", 0, units, bench.vault.address)
+    mine(bench, LONG)
+    url = served(Forgetful(), HidesLogs(times=2))
+    with closing(Chain([url], bench.deployment, confirmations=LONG)) as chain:
+        with pytest.raises(faults.ChainContradiction):
+            await chain.entries_view(0, 10)
+        assert (await chain.entries_view(0, 10)).count == 2
 
 
 async def test_an_endpoint_that_is_behind_takes_nothing_back(served, bench, evm):

@@ -96,6 +96,16 @@ def test_after_the_stop_everybody_takes_everything(books):
         assert [payment for one in everybody for payment in one.payments()] == []
 
 
+def test_withdrawals_are_paid_while_the_exchange_goes_on(books):
+    deposit(books, ALICE, 100, 0)
+    books.commit({0: (ALICE, (70, 0))}, [PublishedWithdrawal(ALICE, 0, 30)])
+    with read(books, ALICE) as alice:
+        assert not alice.standing().is_due
+        later, claim = alice.payments()
+        assert (pay(books, claim), pay(books, later)) == ("", "not stopped")
+        assert owned(books, ALICE)[0] == 30
+
+
 @pytest.mark.long
 def test_a_request_that_is_left_out_ends_the_exchange(books):
     deposit(books, ALICE, 100, 0)
@@ -204,11 +214,32 @@ def paid(books):
 
 
 @pytest.mark.process
+def test_the_program_goes_on_where_it_was_stopped(books, paid, alone, served):
+    vault, owner, _ = paid
+    url = served(manners := Manners())
+    alone(url, vault, owner)
+    deposit(books, ALICE, 3, 0)
+    manners.asked.clear()
+    assert shown(alone(url, vault, owner)) == owed(books, ALICE)
+    assert manners.asked["eth_getLogs"] == 1
+
+
+@pytest.mark.process
 def test_what_was_noted_of_another_history_is_read_anew(paid, alone, tmp_path, evm):
     vault, owner, wanted = paid
     other = BalanceTable(1, b"another state".ljust(32), 1, 2, 0, b"", [], {})
     (tmp_path / f"read-{vault.lower()}.table").write_bytes(other.encode())
     assert shown(alone(evm.url, vault, owner)) == wanted
+
+
+def test_another_endpoint_takes_over(paid, alone, evm, free_port):
+    vault, owner, wanted = paid
+    assert shown(alone(f"http://127.0.0.1:{free_port},{evm.url}", vault, owner)) == wanted
+
+
+def test_logs_that_an_endpoint_leaves_out_are_asked_for_again(paid, alone, served):
+    vault, owner, wanted = paid
+    assert shown(alone(served(HidesLogs()), vault, owner)) == wanted
 
 
 @pytest.mark.process

@@ -70,6 +70,27 @@ async def test_an_exchange_that_has_consumed_other_entries_is_told_so(shared, st
         await start(shared.deployment).entries_view(count, 10, b"?" * 32)
 
 
+async def test_the_stored_block_shortens_the_search_and_a_wrong_one_does_no_harm(
+    bench, start, tmp_path
+):
+    file = tmp_path / "inbox.block"
+
+    async def requests(file=file):
+        chain = start(bench.deployment, pruned := Pruned(block), hint_file=file)
+        assert await waiting(chain, bench, 1) == [2]
+        return pruned.asked["eth_getLogs"]
+
+    deposit(bench, 1)
+    assert await waiting(start(bench.deployment, hint_file=file), bench, 1) == []
+    block = deposit(bench, 2)
+    mine(bench, 70)
+    assert await requests() < await requests(tmp_path / "no folder" / "inbox.block") / 2
+    for wrong in b"", b"\xff", b"-1", b"9" * 30, b"%d" % (block - 2), b"%d" % (block + 1):
+        file.write_bytes(wrong)
+        await requests()
+        assert int(file.read_bytes()) == block
+
+
 async def test_an_archive_finds_an_old_entry_in_few_requests(bench, start):
     deposit(bench, 1, 2)
     mine(bench, 1)

@@ -100,6 +100,24 @@ async def test_what_is_taken_back_later_is_forgotten_and_read_anew(fork, looking
     assert chain.statistics().resets == 1
 
 
+async def test_a_resumed_inbox_follows_a_fork_with_more_entries_in_earlier_blocks(fork, looking):
+    async def next_units():
+        return [entry.units for entry in (await chain.entries_view(1, 1, consumed)).entries]
+
+    fork.deposit(5)
+    chain, consumed = looking(0), fork.bench.ask("accumulator_at", 1)
+    fork.mark()
+    fork.mine(3)
+    fork.deposit(6)
+    assert await next_units() == [6]
+    fork.take_back()
+    fork.deposit(7)
+    fork.deposit(8)
+    fork.mine(3)
+    assert await next_units() == [7]
+    assert chain.statistics().resets == 1
+
+
 def test_the_vault_takes_no_rollup_block_of_the_history_that_is_gone(fork):
     bench = fork.bench
     fork.deposit(5)

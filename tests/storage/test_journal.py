@@ -185,7 +185,6 @@ def test_a_journal_that_must_exist_is_not_made_up(path):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_a_second_process_cannot_open_it(path, journal):
     code = (
         "from pathlib import Path; from outcry.storage import Journal; import sys\n"
@@ -288,7 +287,6 @@ def test_statistics_count_durable_writes(journal):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_every_acknowledged_vote_survives_kill_9(path):
     acknowledged = -1
     for kill in range(KILLS):

@@ -142,7 +142,6 @@ def test_balances_and_flows_go_after_more_than_a_year(index, record_of):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_a_node_may_die_at_any_point_of_it(tmp_path, network, record_of, monkeypatch):
     monkeypatch.setattr(storage._steps, "STEP_MS_MAX", 0)
     path = tmp_path / "index.db"

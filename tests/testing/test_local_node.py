@@ -17,6 +17,7 @@ from outcry.devnet.faults import MarketUnreadable, NotReadyInTime
 from outcry.devnet.steering import SteeringRefused
 from outcry.node.execution.ledger import Ledger
 from outcry.testing import _node, local_node
+from tests.waiting import wait_until
 
 DAY_S = 86_400
 USD = 10**6
@@ -78,7 +79,6 @@ def test_a_block_can_be_had_without_any_time(outcry_node):
 
 @pytest.mark.long
 @pytest.mark.outcry(markets=["CALL-USD:auction=60000"])
-@pytest.mark.essential
 def test_an_auction_waits_for_the_clock(outcry_node, trader):
     with synchronous.Trader.connect(outcry_node.url, outcry_node.wallet(USD=20)) as buyer:
         buyer.confirm(buyer.authorize())
@@ -118,7 +118,16 @@ def test_days_pass_in_large_steps_and_the_network_goes_on(outcry_node, trader):
 
 
 @pytest.mark.long
-@pytest.mark.essential
+@pytest.mark.outcry(vault=True, realtime=True)
+def test_with_a_vault_money_comes_from_the_chain_and_returns(outcry_node, trader):
+    outcry_node.mint(trader.address, USD=70)
+    trader.wait_credited(trader.deposit("USD", "70"))
+    assert free(trader)["USD"] == 10_070 * USD
+    trader.confirm(trader.withdraw("USD", "30"))
+    wait_until(lambda: [(w.units, w.state) for w in trader.withdrawals()] == [(30 * USD, "paid")])
+
+
+@pytest.mark.long
 def test_no_connection_to_its_chain_outlives_it():
     with local_node(vault=True) as node:
         port = httpx.URL(node.evm).port

@@ -96,7 +96,6 @@ def first_finding(strategy, plant, expected):
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("strategy", sized(QUICK_TRICKS, TRICKS))
-@pytest.mark.essential
 def test_a_trick_pays_only_without_the_rule_that_stops_it(strategy):
     finding = beginning(first_finding(strategy, *TRICKS[strategy]).seed).finding
     assert finding is None, finding.line

@@ -1,5 +1,6 @@
 """`outcry file pin`, against a real Kubo and against daemons that fail."""
 
+import json
 import random
 from dataclasses import replace
 from itertools import count
@@ -11,6 +12,7 @@ from outcry.cli import _kubo
 from outcry.cli.faults import KuboRefused
 from outcry.client.files import identify, no_progress
 from outcry.devnet.processes import reserve_port
+from outcry.primitives.ipfs.cid import from_text
 from outcry.primitives.ipfs.unixfs import UNIXFS_V0, UNIXFS_V1, UNIXFS_V1_2025
 from tests.ipfs import RecordedDaemon, ask, is_pinned, running_ipfs
 
@@ -26,6 +28,17 @@ def kubo(tmp_path_factory):
 def write(path, size, seed=0):
     path.write_bytes(random.Random(seed).randbytes(size))
     return path
+
+
+@needs_kubo
+@pytest.mark.parametrize("size", [0, 7, UNIXFS_V1.chunk_bytes * UNIXFS_V1.width + 1])
+def test_a_file_is_pinned_under_the_cid_that_nodes_give_it(outcry, kubo, tmp_path, size):
+    path = write(tmp_path / 'a "report".pdf', size)
+    pinned = json.loads(outcry("file", "pin", str(path), "--ipfs", kubo, "--json").out)
+    with path.open("rb") as file:
+        assert (from_text(pinned["cid"]), pinned["size"]) == identify(file, UNIXFS_V1)
+    assert is_pinned(kubo, from_text(pinned["cid"]), "recursive")
+    assert ask(kubo, "cat", arg=pinned["cid"]).content == path.read_bytes()
 
 
 @needs_kubo

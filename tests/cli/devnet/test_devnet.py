@@ -1,21 +1,28 @@
 """`outcry devnet` as a person uses it: the demo, its check, and wrong use."""
 
 import json
+import shlex
+import signal
 import subprocess
 import sys
 from types import SimpleNamespace
 
+import httpx
 import psutil
 import pytest
 import typer
 
 from outcry.cli.devnet import commands, live
 from outcry.client import NotExecuted
+from outcry.client.synchronous import Viewer
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.layout import ClusterState, Layout
+from outcry.devnet.outcomes import TROUBLE_S_MAX
+from tests.waiting import wait_until
 
 OUTCRY = [sys.executable, "-m", "outcry.cli.main", "devnet"]
 DEMO_S_MAX = 240
+STOP_S_MAX = 60
 
 
 def devnet(*arguments, cwd, timeout=DEMO_S_MAX):
@@ -175,6 +182,67 @@ def test_the_demo_ends_with_a_report_that_the_checker_confirms(where):
     assert checked.returncode == 0, checked.stdout + checked.stderr
     assert all(item["holds"] for item in json.loads((where / "findings.json").read_text()))
     assert processes_below(where) == []
+
+
+def begin(*arguments, cwd, until):
+    """A process of the command, once it has said `until`; with all that it said so far."""
+    running = subprocess.Popen(
+        [*OUTCRY, *arguments], cwd=cwd, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+    )
+    said = ""
+    for line in running.stdout:
+        said += line
+        if until in line:
+            return running, said
+    raise AssertionError(f"it ended before it said {until!r}:\n{said}")
+
+
+def stopped(running, by):
+    """Exit code and last words after a signal."""
+    running.send_signal(by)
+    rest = running.stdout.read()
+    return running.wait(STOP_S_MAX), rest
+
+
+def first_block(cwd):
+    (node,) = json.loads((cwd / "net.json").read_text())["nodes"]
+    assert node["name"] == "v0"
+    url = f"{node['api']}/v1/blocks/1"
+    return wait_until(lambda: httpx.get(url, trust_env=False).json().get("cid"))
+
+
+def run_as(*who, line, cwd):
+    """Run a command of Outcry in the environment that `devnet env` prints."""
+    script = devnet("env", *who, cwd=cwd).stdout + f"{shlex.join(OUTCRY[:-1])} {line}"
+    subprocess.run(["sh", "-c", script], check=True)
+
+
+@pytest.mark.cluster
+def test_sigterm_stops_a_network_up_continues_it_with_bots_and_down_ends_both(tmp_path):
+    words = "up", "--validators", "1", "--traders", "2", "--json", "net.json"
+    up, _ = begin(*words, cwd=tmp_path, until="Ctrl-C stops it")
+    first = first_block(tmp_path)
+    run_as(line="swap 100 USD ETH --yes", cwd=tmp_path)
+    assert " v0 " in devnet("status", cwd=tmp_path).stdout
+    load, _ = begin("load", "--seconds", "600", "--accounts", "2", cwd=tmp_path, until="sending")
+    for running, wanted in ((load, 130), (up, 0)):
+        code, rest = stopped(running, signal.SIGTERM)
+        assert (code, "Traceback" in rest) == (wanted, False), rest
+    assert processes_below(tmp_path) == []
+
+    up, _ = begin(*words, "--live", cwd=tmp_path, until="are trading")
+    assert first_block(tmp_path) == first
+    page = up.stdout.readline()
+    assert page.startswith("Trading page: http://127.0.0.1:")
+    with Viewer.connect(page.split()[-1].rstrip("/")) as viewer:
+        assert [pool.positions for pool in viewer.liquidity.pools()] == [3, 3, 3]
+        wait_until(viewer.funds.all)
+        wait_until(lambda: len({it.feed.kind for it in viewer.outcomes.list() if it.ask}) == 2)
+    run_as("v0", line="vote perpetual SOL --price-step 0.001 --size-step 0.1", cwd=tmp_path)
+    assert devnet("down", cwd=tmp_path).returncode == 0
+    rest, _ = up.communicate(timeout=TROUBLE_S_MAX / 2)  # the bots would try for all of that time
+    assert (up.returncode, "another command has stopped them" in rest) == (0, True), rest
+    assert processes_below(tmp_path) == []
 
 
 def test_bots_that_give_up_do_not_end_the_network(monkeypatch, capsys):

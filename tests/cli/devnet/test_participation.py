@@ -4,6 +4,21 @@ import sys
 
 import pytest
 
+from outcry.devnet.lab.participation import short_cast
+from outcry.devnet.lab.participation.check import Check
+
+
+@pytest.mark.long
+def test_a_broken_check_ends_with_one_and_says_how_it_happens_again(outcry, monkeypatch):
+    broken = Check("money", "no unit is lost", "one is", False, {})
+    monkeypatch.setattr("outcry.devnet.lab.participation.run.check_all", lambda *_: [broken])
+    monkeypatch.setattr("outcry.devnet.lab.participation.run.full_cast", short_cast)
+    done = outcry("devnet", "participation", "--epochs", "2", "--blocks", "16", "--seed", "5")
+    assert done.code == 1
+    assert "E926" in done.err
+    assert "--epochs 2 --blocks 16 --seed 5" in done.err.replace("\n", " ")
+    assert "BROKEN  no unit is lost" in done.out
+
 
 @pytest.mark.parametrize("option", ["--json", "--plot"])
 def test_a_target_that_cannot_be_written_is_refused_first(outcry, option):

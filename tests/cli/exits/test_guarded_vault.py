@@ -191,6 +191,20 @@ async def test_each_validator_charges_within_its_gas_and_holders_come_first(scen
         assert chain.statistics().sent == 2
 
 
+def test_an_offer_reports_net_amounts_and_collects_later_deductions(scene, tmp_path):
+    def send_offer():
+        (tmp_path / "offer.json").write_text(scene.outcry("exit-offer", "10").out)
+        return scene.run("exit-send", "offer.json", "--unpaid", "--wallet", "friend.json")
+
+    scene.overpay(BOB)
+    scene.drop()
+    scene.bench.advance(WINDOW_S)
+    assert nets(send_offer()) == [("4.45", "0", "0.05"), ("0.99", "0", "0.01")]
+    scene.run("settlement", "charge")
+    assert nets(send_offer()) == [("0.06", "0", "0")]
+    assert [scene.held(one.account) for one in (ANN, FRIEND)] == [55_000, 5_000]
+
+
 @pytest.mark.process
 def test_the_kits_program_announces_and_says_when_to_stop(scene):
     scene.run("exit-kit")

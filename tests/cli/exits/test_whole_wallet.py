@@ -9,10 +9,13 @@ import pytest
 from outcry.client import Wallet
 from outcry.features.states.holder.account import StateOwner
 from outcry.features.states.holder.folder import StateFolder
+from outcry.features.states.settlement import follower, history
 from outcry.features.states.settlement.connection import COIN, StateCall
 from outcry.features.states.settlement.quorum import QuorumPlan, deploy_quorum
 from outcry.features.states.settlement.state import StateContract
 from outcry.primitives.secp256k1 import checksum_address
+from outcry.settlement import Chain
+from outcry.settlement.faults import ChainUnreachable, TransactionRefused
 from outcry.settlement.publication import PublishedWithdrawal
 from tests.cli.exits.chains import drop_logs, gas_since
 from tests.features.states.conftest import world as world
@@ -75,6 +78,19 @@ def scene(world, outcry, monkeypatch):
     return scene
 
 
+def fail_at(monkeypatch, number, error):
+    """Let the transaction with this number fail, of those that go to the vault."""
+    calls = []
+
+    async def send(chain, *arguments, send=Chain.send):
+        calls.append(arguments)
+        if len(calls) == number:
+            raise error
+        return await send(chain, *arguments)
+
+    monkeypatch.setattr(Chain, "send", send)
+
+
 def test_a_kit_and_the_wallets_key_take_out_everything_at_the_cost_shown(
     scene, world, outcry, monkeypatch, tmp_path
 ):
@@ -103,6 +119,55 @@ def test_a_kit_and_the_wallets_key_take_out_everything_at_the_cost_shown(
     assert scene.leave("--kit", "kit")["cost"]["gas"] == 0
 
 
+def test_a_kits_snapshot_replaces_the_old_logs_of_a_state(scene, world, outcry, monkeypatch):
+    def state_exit(snapshot):
+        place = "--contract", checksum_address(world.address), "--state", "1"
+        return outcry("state", "exit", *place, "--snapshot", str(snapshot))
+
+    monkeypatch.setattr(follower, "SNAPSHOT_DEPTH_BLOCKS", 0)
+    assert outcry("exit-kit", "--dir", "kit").code == 0
+    scene.end()
+    monkeypatch.delitem(history.EVENTS, history.OPENED.topic)  # as if that log had expired
+    shutil.rmtree(f"{WALLET}.states")
+    assert PROVEN in scene.paid(scene.leave("--kit", "kit"))
+    shutil.rmtree(f"{WALLET}.states")
+    assert "E024" in state_exit("missing").err
+    assert state_exit(*Path("kit").rglob("snapshot")).code == 0
+
+
+@pytest.mark.parametrize(
+    ("fault", "code", "unpaid"),
+    [
+        (TransactionRefused("insufficient funds"), 1, [ACCOUNT]),
+        (ChainUnreachable("no answer"), 3, [ACCOUNT, LARGE]),
+    ],
+)
+def test_a_failed_payment_holds_up_no_other_part(scene, monkeypatch, fault, code, unpaid):
+    scene.end()
+    fail_at(monkeypatch, 2, fault)
+    result = scene.leave(code=code)
+    assert unpaid + scene.paid(result) == [ACCOUNT, LARGE, PROVEN, SMALL]
+    assert [fault.code in item["what"] for item in result["left"]] == [True]
+    assert scene.paid(scene.leave()) == unpaid
+
+
+def test_an_interrupted_run_is_continued(scene, outcry, monkeypatch):
+    scene.end()
+    fail_at(monkeypatch, 3, KeyboardInterrupt)
+    assert outcry("exit").code == 130
+    assert scene.paid(scene.leave()) == [LARGE, PROVEN, SMALL]
+
+
+def test_without_the_vaults_logs_an_old_kit_still_pays_withdrawals(scene, outcry, monkeypatch):
+    outcry("exit-kit")
+    scene.books.commit({0: (scene.world.alice.address, (60, 1))})
+    scene.end()
+    drop_logs(monkeypatch)
+    result = scene.leave("--kit", "outcry-exit", code=1)
+    assert scene.paid(result) == [LARGE, PROVEN, SMALL]
+    assert ["logs are gone" in item["what"] for item in result["left"]] == [True]
+
+
 def test_an_open_state_is_left_only_by_force_and_a_wallet_needs_coins(scene, world, outcry):
     assert "--force" in scene.leave()["left"][-1]["next"]
     scene.owner.sync()
@@ -127,6 +192,15 @@ def test_a_damaged_record_of_a_state_is_reported_and_the_vault_pays(scene, outcr
     result = scene.leave(code=1)
     assert scene.paid(result) == [ACCOUNT, LARGE, SMALL]
     assert ["damaged" in item["what"] for item in result["left"]] == [True]
+
+
+def test_a_kit_makes_nobody_pay_for_another_owner(scene, world, outcry):
+    outcry("exit-kit")
+    (bob := Wallet(world.bob.secret, bytes(32))).save("bob", "secret", light=True)
+    file = Path("outcry-exit/kit.json")
+    file.write_text(json.dumps(json.loads(file.read_text()) | {"owner": bob.address}))
+    scene.end()
+    assert scene.paid(scene.leave("--kit", str(file), "--wallet", "bob")) == []
 
 
 def test_a_wrong_kit_is_refused_and_a_damaged_one_needs_the_vault(scene, world, outcry):

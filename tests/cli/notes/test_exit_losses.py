@@ -3,12 +3,17 @@
 import json
 
 import pytest
+from msgspec.structs import replace
 
+from outcry.primitives.evm.balances import balance_root
+from outcry.primitives.evm.pool_commitment import WITHOUT_NOTES, LaterToken, tokens_hash
 from outcry.primitives.secp256k1 import checksum_address
+from outcry.settlement.pool import register_call
 from outcry.settlement.publication import PublishedWithdrawal, withdrawal_tree
-from tests.cli.notes.test_exit_funds import ELSEWHERE
+from tests.cli.notes.test_exit_funds import ANN, ELSEWHERE, EndedWorld
 from tests.cli.notes.test_exit_notes import ANN as NOTE_OWNER
 from tests.cli.notes.test_exit_notes import ANNS, BOBS, IN_ACCOUNT, Exchange
+from tests.features.funds.rules.world import FUND
 from tests.settlement.conftest import evm_here
 from tests.settlement.guard.bench import WINDOW_S, GuardedBench
 
@@ -56,3 +61,27 @@ def test_notes_wait_for_the_charges_and_bear_the_same_share_as_accounts(evm, lea
     rows = json.loads(leave(bench, "--json"))["payments"]
     assert [(row["received"], row["loss"]) for row in rows] == [("0.0025",) * 2, ("0.0034",) * 2]
     assert exchange.held(ELSEWHERE) == [ANNS // 2, 0]
+
+
+def test_a_fund_is_registered_again_bears_its_share_and_collects_a_deduction(evm, leave):
+    ANN.save("outcry-wallet.json", "secret", light=True)
+    world = EndedWorld(evm.url, GuardedBench)
+    bench, quote = world.bench, world.owned[1]
+    me, entry = bench.sender.address, bench.ask("entry_count")
+    bench.send("mint", me, 10**9, contract=bench.tokens[1])
+    bench.send("approve", bench.vault.address, 10**9, contract=bench.tokens[1])
+    bench.send("deposit", 1, 2_000, me)
+    number = overpay(bench, me, 1, 2_000, 0)
+    forged = [LaterToken(FUND, THIEF, 1)]
+    annex = replace(WITHOUT_NOTES, tokens=tokens_hash(forged))
+    bench.commit(bench.statement(balance_root=balance_root(bytes(32), annex)))
+    bench.mined(bench.sender.submit(world.vault, register_call(annex, bytes(32), forged, 0)))
+    bench.confirm(world.statement)
+    bench.advance(WINDOW_S)
+
+    assert "fund 192 bears" in leave(bench)
+    assert world.held(ELSEWHERE)[1] == quote * quote // (quote + 2_000) // 2 < quote // 2
+    bench.send("charge", number, [(me, 1, 2_000, 0)], 1, contract=bench.guard)
+    bench.send("refund", entry, me, 1, 2_000)
+    assert "fund 192 bears" not in leave(bench)
+    assert world.held(ELSEWHERE)[1] == quote // 2

@@ -9,7 +9,7 @@ from outcry.client import Scope
 from outcry.client.faults import RefusedByNode
 from outcry.client.synchronous import Trader
 from outcry.features.loans.types.errors import PricesMoved
-from outcry.features.notes.client.faults import NotesTooSmall
+from outcry.features.notes.client.faults import AmountUnfit, NotesTooSmall
 from outcry.features.notes.client.log import ProvenLog
 from outcry.features.notes.client.relayers import NodeRelayer
 from outcry.testing import local_node
@@ -140,6 +140,17 @@ def test_a_repeated_redemption_excludes_the_one_under_way(run, monkeypatch):
     before_the_next_proof(monkeypatch, late)
     run("lend redeem 200")
     assert yours(run) == pytest.approx(700, abs=0.1)
+
+
+@pytest.mark.usefixtures("_lender")
+def test_shares_that_are_worth_no_more_than_the_fee_are_left(run):
+    for amount in ("300", "300", "300", "300"):
+        run(f"lend {amount}")
+    run("lend redeem 299.99")
+    assert len(run("lend redeem 600.01 --json")["movements"]) == 1
+    assert len(run("lend redeem all --json")["movements"]) == 1
+    assert yours(run) == pytest.approx(0.01, abs=0.001)
+    refused(run, "lend redeem all", AmountUnfit, "the fee is")
 
 
 @pytest.mark.usefixtures("_borrower")

@@ -12,6 +12,8 @@ from outcry.features.states.lib import ceremony as states
 from outcry.features.states.lib.keys import keep_key, load_key, statement_of
 from outcry.features.states.lib.statements import ExitClaim
 from outcry.features.states.lib.verified_keys import is_verified
+from outcry.features.states.settlement.connection import EvmConnection, StateCall
+from outcry.features.states.settlement.deployment import creation_code
 from outcry.features.states.types.keys import StateKeys
 from outcry.features.states.types.slots import Target
 from outcry.primitives import codec, groth16
@@ -148,6 +150,24 @@ def test_its_file_has_a_limit_of_its_own(ceremony, monkeypatch):
     ceremony("status")
     monkeypatch.setattr(files, "STATES_FILE_BYTES_MAX", 100)
     assert "E145" in ceremony("status", code=1).err
+
+
+@pytest.mark.usefixtures("tiny")
+def test_a_contributor_finds_its_contribution_in_deployed_keys(ceremony, outcry, tmp_path):
+    finished(ceremony, "11")
+    Wallet.from_hex(dev_key(0).hex()).save("deployer", "secret", light=True)
+    with local_chain(tmp_path / "chain") as url, EvmConnection([url], dev_key(0)) as chain:
+        token = chain.send(StateCall(None, creation_code("TestToken", "X", "X", 18))).contract
+        options = f"--keys {FOLDER} --evm {url} --stake-token 0x{token.hex()} --wallet deployer"
+        done = outcry("state", "deploy", *options.split(), "--yes", "--json")
+        assert done.code == 0, done.err
+        address = json.loads(done.out)["contract"]
+        asked = "verify", "--contract", address, "--evm", url, "--contributor"
+        assert ceremony(*asked, checksum_address(BOB.address), "--json")["contract"] == address
+        assert "E152" in ceremony(*asked, checksum_address(EVE.address), code=1).err
+        ceremony("join", "--wallet", "eve")
+        assert "E822" in ceremony(*asked, checksum_address(BOB.address), code=1).err
+    assert "--evm" in ceremony("verify", "--contract", address, code=2).err
 
 
 @pytest.mark.usefixtures("tiny")

@@ -201,6 +201,21 @@ def test_an_exported_validator_does_not_start(
     assert "Traceback" not in done.err
 
 
+@pytest.mark.process
+def test_a_validator_does_not_start_on_another_keys_journal(
+    outcry: Outcry, outcry_process: Outcry, new: Validator
+) -> None:
+    new.journal(owner=bytes(32)).close()
+    done = outcry_process("node", "run", "--config", str(new.config), OUTCRY_PASSPHRASE="secret")
+    assert done.code == Exit.WRONG_USE
+    assert "error E610: " in done.err
+    assert "Traceback" not in done.err
+    for words in (["show"], ["export", "--output", "moved"]):
+        done = outcry("journal", *words, "--config", str(new.config))
+        assert (done.code, done.err[:11]) == (1, "error E610:"), done.err
+    assert not (new.config.parent.parent / "moved").exists()
+
+
 def test_another_validators_export_is_refused(
     outcry: Outcry, tmp_path: Path, old: Validator, new: Validator
 ) -> None:

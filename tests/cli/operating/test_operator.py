@@ -1,9 +1,13 @@
 """`init` makes a node's files; `doctor` finds what is wrong with them and says what to do."""
 
 import json
+import os
 import socket
+import subprocess
+import sys
 import threading
-from collections.abc import Callable
+import time
+from collections.abc import Callable, Iterator
 from contextlib import closing
 from pathlib import Path
 from typing import Any
@@ -11,7 +15,7 @@ from typing import Any
 import msgspec
 import pytest
 
-from outcry.cli.doctor.peer_checks import GREETING
+from outcry.cli.doctor.peer_checks import GREETING, speaks_libp2p
 from outcry.client import Wallet
 from outcry.consensus import ONCE_KINDS
 from outcry.consensus.announcement import Start
@@ -30,6 +34,9 @@ from outcry.storage import Index, Journal
 from tests.client.single_node import SingleNode
 from tests.genesis import live_genesis
 from tests.ipfs import RecordedDaemon
+
+ROOT = Path(__file__).resolve().parents[3]
+START_S_MAX = 60
 
 Outcry = Callable[..., Any]
 
@@ -228,6 +235,53 @@ def test_a_journal_of_another_key_is_found(outcry: Outcry, node: Path) -> None:
     path = config.path("data") / "journal.db"
     Journal.open(path, bytes(32), bytes(32), once=ONCE_KINDS).close()
     assert states(examine(outcry, node), "journal") == {"fail"}
+
+
+@pytest.fixture
+def gateway(network: SingleNode, outcry: Outcry, tmp_path: Path) -> Iterator[Path]:
+    """The configuration of a gateway, and of its process, of a network that runs."""
+    ports = [f"127.0.0.1:{reserve_port()}" for _ in range(2)]
+    words = ["--name", "gate", "--role", "gateway", "--dir", "gate", "--light"]
+    done = outcry("init", *words, "--evm", network.bank.url, "--p2p", ports[0], "--api", ports[1])
+    assert done.code == 0, done.err
+    (tmp_path / "gate" / "genesis.json").write_bytes(
+        network.config.with_name("genesis.json").read_bytes()
+    )
+    config = tmp_path / "gate" / "node.toml"
+    log = tmp_path / "gate.log"
+    with log.open("wb") as output:
+        process = subprocess.Popen(
+            [sys.executable, "-m", "outcry.node", str(config)],
+            cwd=ROOT,
+            env={**os.environ, "OUTCRY_PASSPHRASE": "secret"},
+            stdout=output,
+            stderr=subprocess.STDOUT,
+        )
+    try:
+        deadline = time.monotonic() + START_S_MAX
+        while b'"ready"' not in log.read_bytes():
+            assert process.poll() is None, log.read_text()
+            assert time.monotonic() < deadline, log.read_text()
+            time.sleep(0.05)
+        yield config
+    finally:
+        process.terminate()
+        process.wait(START_S_MAX)
+
+
+@pytest.mark.process
+def test_a_running_gateways_own_ports_are_no_complaint(outcry: Outcry, gateway: Path) -> None:
+    told = examine(outcry, gateway)
+    assert states(told, "node") == {"ok"}
+    assert states(told, "api port") == states(told, "p2p port") == {"ok"}
+    config = load_config(gateway)
+    ports = (split_listen(part.listen) for part in (config.p2p, config.api))
+    assert [speaks_libp2p(*port) for port in ports] == [True, False]
+    other = gateway.with_name("other.toml")
+    other.write_text(gateway.read_text().replace('name = "gate"', 'name = "fence"'))
+    told = examine(outcry, other)
+    assert states(told, "node") == {"warn"}
+    assert states(told, "api port") == states(told, "p2p port") == {"fail"}
 
 
 @pytest.mark.parametrize(

@@ -42,7 +42,6 @@ def unsent(told, network):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_a_validator_joins_rotates_and_leaves_with_a_cold_wallet(told, network, monkeypatch):
     def cold(*words, code=0):
         """Run a command while the node's files are away, and remove the wallet afterwards."""

@@ -151,7 +151,6 @@ def test_a_genesis_file_is_copied_and_checked(told: Outcry, network: Living) -> 
 
 @pytest.mark.long
 @pytest.mark.usefixtures("_held_epochs")
-@pytest.mark.essential
 def test_an_operators_life(told: Outcry, network: Living) -> None:
     config, mine = make(told, network, "eve"), wallet(EVE)
     sign_for(network, Path("eve/keys.json"))
@@ -233,7 +232,6 @@ def test_keys_are_rotated_once_however_often_it_is_asked(told: Outcry, network: 
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("lack", [{"ready": False}, {"height": 0}], ids=str)
-@pytest.mark.essential
 def test_a_node_that_has_not_caught_up_is_not_registered(
     told: Outcry, network: Living, lack: dict[str, Any]
 ) -> None:

@@ -1,12 +1,15 @@
 """A trader learns which withdrawals wait for the vault's window, and until when."""
 
 import json
+from itertools import product
 
 import pytest
 
 from outcry.cli.output import instant
 from outcry.client import Wallet
 from outcry.client.synchronous import Trader
+from outcry.devnet.cluster import Cluster
+from outcry.devnet.membership import operator_wallet
 from tests.node.settlement.windowed import (
     INSTANT_DOLLARS,
     LARGE_DOLLARS,
@@ -66,3 +69,27 @@ def test_a_large_withdrawal_waits_as_announced_and_a_small_one_does_not(
 
         skip_on_chain(node, 10 * WINDOW_S)
         wait_for(node, trader, "paid", "paid")
+
+
+def test_a_withdrawal_of_a_dropped_rollup_block_is_shown_as_undone(outcry, tmp_path):
+    with windowed_node(tmp_path / "net") as node:
+        wallet, cluster = node.wallet(USD=RICH_DOLLARS), Cluster(tmp_path / "net")
+        wallet.save("owner.json", "secret", light=True)
+        operator_wallet(cluster, "v0").save("outcry-wallet.json", "secret", light=True)
+        config = str(cluster.layout.node("v0") / "config.toml")
+        with Trader.connect(node.url, wallet) as trader:
+            trader.confirm(trader.withdraw("USD", LARGE_DOLLARS))
+            wait_for(node, trader, "committed")
+            number = str(trader.withdrawals()[0].rollup)
+            done = outcry("settlement", "confirm", number, "--config", config, "--yes")
+            assert "has ended" in done.out, done.err
+            wait_for(node, trader, "signed")
+            wait_until(lambda: trader.status().evm.stopped)
+        shown = outcry("wallet", "withdrawals", "--node", node.url, "--wallet", "owner.json")
+        assert "undone" in shown.out
+        assert "outcry exit" in shown.err
+        attempts = product([LARGE, ("withdraw", "all")], ["--dry-run", "--yes"])
+        for words, option in [*attempts, (("account", "close", "--all"), "--yes")]:
+            refused = outcry(*words, option, "--node", node.url, "--wallet", "owner.json")
+            assert refused.code == 1
+            assert refused.err.startswith("error E420"), "no wait is announced before it"

@@ -158,6 +158,33 @@ def test_an_isolated_position_is_warned_of_helped_and_closed(
     assert "their own history: --account 16" in trader("margin history").out
 
 
+@pytest.mark.long
+def test_a_halt_is_shown_beside_the_position_and_closing_waits_for_its_end(
+    network: SingleNode, traders: tuple[Outcry, Outcry]
+) -> None:
+    maker, trader = traders
+    maker("order place BTC-PERP sell 0.01 60000")
+    trader("margin add 1000 USD")
+    trader("order place BTC-PERP buy 0.01")
+    network.steer("BTC", 50_000)
+    trio.run(halted, network)
+    with network.without_prices():
+        assert "its mark stands still, and the index is 50000" in trader("position list").out
+        assert "close BTC-PERP --price PRICE" in trader("position close BTC-PERP", code=1).err
+        maker("position close BTC-PERP --price 50000")
+        assert "waits for the auction" in trader("position close BTC-PERP --price 50000").out
+    trio.run(move_mark, network, 50_000)
+    trio.run(move_mark, network, MARK)  # other tests share the network
+    assert trader("position list --json")["positions"] == []
+
+
+async def halted(network: SingleNode) -> None:
+    async with Viewer.connect(network.url) as viewer:
+        with trio.fail_after(30):
+            while (await viewer.perpetuals.market(MARKET)).state != "halted":
+                network.local.advance(1)
+
+
 def test_markets_oracle_and_insurance_are_shown(network: SingleNode, trade: Outcry) -> None:
     trio.run(move_mark, network, MARK)
     assert "outcry market perpetuals" in trade("market", "list").out

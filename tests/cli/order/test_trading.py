@@ -169,6 +169,39 @@ def trade_in_private(trade: Outcry, alice: str, bob: str) -> None:
     assert "E275" in trade("offer", "accept", str(offer["offer"]), "--wallet", bob, code=1).err
 
 
+@pytest.mark.parametrize(
+    ("words", "code", "said"),
+    [
+        (["order", "place", "BTC-USD", "buy", "100", "30000"], 1, "E105"),
+        (["order", "place", "BTC-USD", "buy", "0.0001"], 1, "E209"),
+        (["order", "place", "BTC-CALL", "buy", "0.1", "--commit"], 1, "E211"),
+        (["order", "place", "BTC-USD", "buy", "0.1", "30000.5"], 2, "30000 and 30001"),
+        (["order", "place", "ETH-USD", "buy", "0.1", "3"], 2, "choose one of BTC-USD"),
+        (["withdraw", "1000000", "USD"], 1, "E105"),
+        (["wallet", "deposit", "99999999", "USD"], 1, "deposit less, or send more"),
+    ],
+    ids=lambda value: " ".join(value) if isinstance(value, list) else "",
+)
+def test_a_refusal_has_a_code_and_a_sentence(
+    trade: Outcry,
+    network: SingleNode,
+    tmp_path_factory: pytest.TempPathFactory,
+    words: list[str],
+    code: int,
+    said: str,
+) -> None:
+    wallet = tmp_path_factory.getbasetemp() / "refused.json"
+    if not wallet.exists():
+        trade("wallet", "new", "--light", "--wallet", str(wallet))
+        network.bank.fund(Wallet.load(wallet, "secret"), 10**6)
+        trade("wallet", "deposit", "10", "USD", "--wallet", str(wallet))
+    done = trade(*words, "--wallet", str(wallet), code=code)
+    assert done.err.startswith("error E")
+    assert said in done.err
+    assert "action" not in done.err.partition("next:")[0]  # there is only one
+    assert done.out == ""
+
+
 @pytest.mark.long
 def test_a_key_is_authorized_and_revoked(trade: Outcry, make_wallet: Callable[[str], str]) -> None:
     wallet = make_wallet("keys")

@@ -80,7 +80,6 @@ def test_a_refused_order_leaves_leverage_and_margin_as_they_were(run, trader):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_cancelling_names_the_orders_of_other_accounts_or_cancels_them(run, trader):
     placed = run(f"order place {PERP} buy 0.01 59000 --isolated 50 --stop-loss 58000 --json")
     entry, stop = (order["order"] for order in placed["orders"])
@@ -88,6 +87,22 @@ def test_cancelling_names_the_orders_of_other_accounts_or_cancels_them(run, trad
         assert f"still open in subaccount 16: orders {entry}, {stop}" in run(f"order {command}")
     assert run("order cancel-all --all-accounts --json")["remaining"] == []
     assert [one.order_numbers() for one in trader.all_accounts().values()] == [[], []]
+
+
+@pytest.mark.long
+def test_a_failed_look_at_what_is_left_does_not_call_a_request_executed(run, monkeypatch):
+    async def fail(*_):
+        raise client.RefusedByNode("E470", "the node is busy", "")
+
+    monkeypatch.setattr(client.Trader, "accounts_of", fail)
+    for line in (
+        "order cancel-all",
+        f"position leverage {PERP} 10",
+        "account transfer all USD --to 2",
+    ):
+        said = run(f"{line} --no-wait")
+        assert "accepted, not executed yet" in said
+        assert "executed, so" not in said
 
 
 @pytest.mark.long
@@ -110,6 +125,22 @@ def test_closing_names_the_positions_of_other_accounts_or_closes_them(run, trade
     closed = run(f"position close {PERP} --all-accounts --json")
     assert [one["closed"] for one in closed["accounts"]] == ["0.005", "0.01"]
     assert closed["positions"] == trader.perpetuals.positions() == []
+
+
+@pytest.mark.long
+def test_every_summary_and_every_all_names_the_money_that_it_leaves_out(run):
+    run("account transfer 100 USD --to 2")
+    run("margin add 40 USD --account 2")
+    run("order place XOM-USD buy 5 1")
+    for command in ("account", "account list", "wallet balance", "withdraw all USD"):
+        said = run(command)
+        assert f"the margin is worth 299.1 USD, backs long 0.01 {PERP}" in said
+        assert said.count("the margin of subaccount 2 is worth 40 USD") == 1
+    assert "5 USD stay reserved" in said
+    assert "subaccount 2 has 60 USD" in said
+    assert run("account --json")["elsewhere"][0]["margin"]["equity"] == "299.1"
+    for command in ("margin status", "position list", "margin remove all USD"):
+        assert "subaccount 2 is worth 40 USD" in run(command)
 
 
 @pytest.mark.long
@@ -180,6 +211,17 @@ def advised(refusal, pattern):
     found = re.search(pattern, refusal)
     assert found, refusal
     return found[0]
+
+
+@pytest.mark.long
+def test_the_advised_margin_is_round_and_has_some_to_spare(run):
+    order = f"order place {PERP} sell 0.01"
+    refusal = run(f"{order} --isolated 5", code=1)
+    assert "0.1 USD for the loss against the mark: 25.99985 USD are missing" in refusal
+    run(f"{order} {advised(refusal, '--isolated 33.1 ')}")
+    resting = f"order place {PERP} buy 0.2 50000"
+    run(advised(run(resting, code=1), r"margin add \d+ USD"))
+    run(resting)
 
 
 @pytest.mark.long

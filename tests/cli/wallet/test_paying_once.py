@@ -51,7 +51,6 @@ def free(trade, make_wallet, monkeypatch):
 
 @pytest.mark.parametrize(("words", "after"), PAYMENTS)
 @pytest.mark.long
-@pytest.mark.essential
 def test_an_unusable_record_stops_the_command(trade, free, monkeypatch, words, after):
     def interrupt(pending, record, end=PendingTransactions.end):
         if words[-3] in record.wanted:

@@ -14,7 +14,7 @@ from outcry.client.files import no_progress
 from outcry.client.transport.http import Nodes
 from outcry.primitives.ipfs.cid import RAW, cid_of, to_text
 from outcry.primitives.ipfs.unixfs import UNIXFS_V0, UNIXFS_V1, UNIXFS_V1_2025, Cutter, Profile
-from tests.client.single_node import SingleNode
+from tests.client.single_node import SingleNode, running_gateway
 
 DEADLINE_S = 60.0
 CONTENT = b"".join(b"%7d" % number for number in range(300_000))
@@ -57,8 +57,26 @@ async def test_a_file_is_put_listed_got_and_removed(network: SingleNode, tmp_pat
             assert (await trader.files()).files == []
 
 
+@pytest.mark.process
+async def test_a_file_comes_from_a_node_that_does_not_have_it(
+    network: SingleNode, tmp_path: Path
+) -> None:
+    wallet = client.Wallet.create()
+    network.bank.fund(wallet, 10**10)
+    (tmp_path / "numbers.txt").write_bytes(CONTENT)
+    with trio.fail_after(DEADLINE_S), running_gateway(network, tmp_path) as gateway:
+        async with (
+            client.Trader.connect(network.url, wallet, evm=network.bank.url) as trader,
+            client.Viewer.connect(gateway) as viewer,
+        ):
+            await trader.wait_credited(await trader.deposit("USD", "1"))
+            await trader.wait_executed((await trader.authorize()).id)
+            kept = await trader.put_file(tmp_path / "numbers.txt")
+            assert await viewer.get_file(kept.cid, tmp_path / "got") == len(CONTENT)
+            assert (await viewer.files_of(wallet.account)).files == []
+
+
 @pytest.mark.long
-@pytest.mark.essential
 async def test_a_large_file_that_is_refused_says_why(network: SingleNode, tmp_path: Path) -> None:
     """The node answers while most of the file is still to be sent."""
     with (tmp_path / "large").open("wb") as file:

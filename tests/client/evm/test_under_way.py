@@ -231,7 +231,6 @@ async def test_a_refusal_that_was_none_is_found_out_by_the_next_call(bank, funde
 
 @pytest.mark.long
 @pytest.mark.usefixtures("impatient")
-@pytest.mark.essential
 async def test_a_repeated_deposit_finds_the_one_under_way(bank, funded, deposited):
     wallet = funded()
     with provider(bank.url, Busy(RECEIPT, times=ALWAYS)) as url:
@@ -264,7 +263,6 @@ async def test_an_endpoint_that_tells_nothing_of_a_deposit_does_not_say_that_it_
 
 @pytest.mark.long
 @pytest.mark.usefixtures("impatient")
-@pytest.mark.essential
 async def test_nobody_is_told_to_repeat_a_deposit_that_could_not_be_noted(bank, funded, tmp_path):
     wallet = funded()
     (tmp_path / "wallet.json.under-way").write_text("in the way, as a full disk is")
@@ -279,7 +277,6 @@ async def test_nobody_is_told_to_repeat_a_deposit_that_could_not_be_noted(bank, 
 
 @pytest.mark.long
 @pytest.mark.usefixtures("impatient")
-@pytest.mark.essential
 async def test_another_deposit_of_the_same_amount_is_made_if_that_is_wanted(
     bank, funded, deposited
 ):
@@ -296,7 +293,6 @@ async def test_another_deposit_of_the_same_amount_is_made_if_that_is_wanted(
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_equal_deposits_side_by_side_are_all_made(bank, funded, deposited):
     connected = Chain.connect([bank.url], funded(), bank.genesis)
     async with connected as chain, trio.open_nursery() as nursery:
@@ -343,7 +339,6 @@ async def test_a_deposit_is_found_until_it_is_credited_if_that_is_wanted(bank, f
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_another_transaction_in_its_place_ends_the_waiting(
     bank, funded, deposited, monkeypatch
 ):

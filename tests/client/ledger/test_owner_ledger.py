@@ -1,17 +1,21 @@
-"""The ledger of an owner sums to its holdings."""
+"""The ledger of an owner sums to its holdings, also in a tax program."""
 
+import csv
+import io
 from collections import Counter
+from datetime import UTC
 
 import pytest
 
 from outcry.answers.ledger import LEDGER
 from outcry.client import RefusedByNode
+from outcry.client.ledger.formats import FORMATS
 from outcry.client.store import RecordStore
 from outcry.routing.execution.swap import Swap, SwapFill
 from outcry.routing.intent import SwapOrder, SwapTerms
 from outcry.routing.ledger import outside_swaps
 from outcry.routing.tokens import ChainToken
-from tests.client.ledger.bittytax import held_amounts
+from tests.client.ledger.bittytax import audited_balances, held_amounts
 from tests.client.ledger.upgraded import upgraded_at
 from tests.features.funds.local_fund import MARKET
 from tests.people import person
@@ -117,3 +121,11 @@ def test_outside_swaps_are_trades_that_leave_the_sum_as_it_is(tmp_path):
     entries = outside_swaps(tmp_path, "0xA").entries
     trades = [(one.sent, one.received) for one in entries if one.category != "internal"]
     assert (trades, sums(entries)) == ([("3000", "1.000000000000000001")], {})
+
+
+@pytest.mark.extras("bittytax")
+def test_the_audit_of_bittytax_finds_the_holdings(ann, tmp_path):
+    exported, (columns, rows) = io.StringIO(), FORMATS["bittytax"]
+    lines = (row for entry in entries_of(ann) for row in rows(entry, UTC))
+    csv.writer(exported).writerows([columns, *lines])
+    assert audited_balances(exported.getvalue(), tmp_path) == held_amounts(ann, ann.holdings())

@@ -362,7 +362,6 @@ async def test_a_memo_from_a_terminal_without_unicode_is_paid_once(net, viewer, 
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("refusal", [NotCarrying("it is tired"), SpendEndsTooSoon(1, 2)])
-@pytest.mark.essential
 async def test_another_carrier_is_found(net, viewer, payee, refusal) -> None:
     async def refuse(_spend):
         raise refusal
@@ -408,7 +407,6 @@ async def test_after_that_the_same_is_a_new_payment(viewer, payee, saved, monkey
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("fee", [FEE, 5 * FEE])
-@pytest.mark.essential
 async def test_a_carrier_that_refused_cannot_pay_later(net, viewer, payee, saved, fee) -> None:
     """Neither if the wallet has got a better note since, nor if the fee has outgrown the first."""
     kept, payment = [], ("USD", "9.98", payee.address)
@@ -468,7 +466,6 @@ async def test_nor_is_its_silence(viewer, payee, saved, monkeypatch) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_old_pages_are_read_only_on_demand_and_repaired(net, viewer, monkeypatch, tmp_path):
     monkeypatch.setattr(log, "PAGE_ENTRIES", 2)
     wallet = net.owner(*[1] * 7)

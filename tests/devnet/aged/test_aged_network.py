@@ -1,18 +1,27 @@
 """Aged networks, and the cache that they come from."""
 
+import shutil
 from dataclasses import replace
 
 import pytest
+import trio
 
+from benchmarks.aged.__main__ import NETWORK, compare
+from benchmarks.aged.run import run
 from outcry.devnet.aged import cache
 from outcry.devnet.aged.cache import install_aged
 from outcry.devnet.aged.size import AgedSize
+from outcry.devnet.cluster import Cluster
 from outcry.devnet.faults import AgedNetworkFailed
 from outcry.devnet.layout import Layout
+from outcry.devnet.load import LoadPlan
 from outcry.devnet.plan import Plan
 from outcry.node.genesis.document import load_genesis
 from outcry.node.sync.snapshots.contents import load
 from outcry.storage import SnapshotFolder
+from tests.devnet.test_joining import events, get, quiet
+from tests.devnet.test_settlement import come_and_go
+from tests.waiting import recorded_block, wait_until
 
 TINY = AgedSize(accounts=20, orders=45, holders=6, trades=5, idle_blocks=30)
 
@@ -20,6 +29,38 @@ TINY = AgedSize(accounts=20, orders=45, holders=6, trades=5, idle_blocks=30)
 @pytest.fixture(autouse=True)
 def _own_cache(tmp_path, monkeypatch):
     monkeypatch.setattr(cache, "cache_folder", lambda: tmp_path / "cache")
+
+
+@pytest.mark.cluster
+def test_a_day_old_copy_trades_restarts_pays_out_and_lets_a_node_join(tmp_path):
+    plan = replace(NETWORK, validators=2, gateways=1, traders=1, rollup_interval_ms=1_000)
+    with Cluster(tmp_path / "cluster") as cluster:
+        install_aged(cluster.layout, plan, TINY, quiet)
+        data = cluster.layout.node("g0") / "data"
+        (snapshot,) = SnapshotFolder(data / "snapshots")
+        held = load(snapshot, load_genesis(cluster.layout.genesis))[0].exchange.statistics()
+        assert held.accounts > TINY.accounts
+        assert held.open_orders == TINY.orders
+
+        cluster.prepare(plan)
+        result = run(cluster, LoadPlan(10, 2, TINY.accounts, sealed=True), quiet)
+        figures = {row.name: row.ours for row in compare(result, "itself", result)}
+        assert figures["sent but not executed"] == 0
+        assert figures["replayed after a kill"] > figures["replayed after a stop"] == 0
+
+        cluster.stop_node("g0")
+        shutil.rmtree(data)
+        cluster.start_node("g0")
+        assert "joined" in [line["event"] for line in events(cluster, "g0")]
+        trio.run(come_and_go, cluster, "v1")
+        height = cluster.height("v0")
+        assert len({recorded_block(one.api, height)["root"] for one in cluster.state.nodes}) == 1
+
+        def are_markets_open():
+            markets = get(cluster, "g0", "perpetuals")["markets"]
+            return all(one["open_interest"] and one["state"] == "good" for one in markets)
+
+        wait_until(are_markets_open)
 
 
 def statistics_of(layout):

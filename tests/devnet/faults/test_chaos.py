@@ -18,7 +18,7 @@ from outcry.devnet.faults import (
     TooFewValidators,
     WiresEnded,
 )
-from outcry.devnet.lab.chaos import make_schedule
+from outcry.devnet.lab.chaos import ChaosPlan, make_schedule, run_chaos
 from outcry.devnet.lab.chaos.audit import BlockSeen
 from outcry.devnet.lab.chaos.injection import Done
 from outcry.devnet.lab.chaos.report import one_dead_ratio, windows
@@ -32,9 +32,11 @@ from outcry.devnet.lab.chaos.schedule import (
 )
 from outcry.devnet.layout import ClusterState, NodeState
 from outcry.devnet.namespaces import Weather, check_permitted, lay_network, remove_leftovers
+from outcry.devnet.plan import Plan
 from outcry.devnet.relays import Cuts, Ports, RelayPlan, Relays, Setup, _delayed
 from outcry.devnet.router import Device, Router, RouterSetup
 from outcry.devnet.wires import LinkProcess, around, lay_relays
+from tests.devnet.patience import ENDLESS_EPOCH_MS, patient_chaos
 
 LOOPBACK = "127.0.0.1"
 SECOND_S_MAX = 60
@@ -435,3 +437,26 @@ def test_leftover_namespaces_of_one_prefix_are_removed():
         assert other in subprocess.check_output(["ip", "netns", "list"], text=True)
     finally:
         assert remove_leftovers("octest2") == [other]
+
+
+@pytest.fixture(scope="module")
+def short_run(tmp_path_factory):
+    """Some seconds of chaos among four validators."""
+    told = []
+    cluster = Cluster(tmp_path_factory.mktemp("chaos") / "the state")
+    size = Plan(validators=4, traders=0, epoch_ms=ENDLESS_EPOCH_MS)
+    with cluster, patient_chaos():
+        plan = ChaosPlan(minutes=0.21, seed=8, rate=15, accounts=4)
+        report = run_chaos(cluster, size, plan, told.append, trio.run)
+    return report, told
+
+
+@pytest.mark.cluster
+def test_nothing_is_lost_when_validators_die_hang_and_lose_touch(short_run):
+    report, _ = short_run
+    assert [item for item in report.findings if not item.holds] == []
+    assert report.whole
+    assert report.lost == 0
+    assert report.executed >= report.orders.receipts > 50
+    assert len(report.done) == len(report.schedule.steps) > 0
+    assert report.most_suffering == 1

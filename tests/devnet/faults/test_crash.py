@@ -1,6 +1,7 @@
 """`outcry devnet crash`, `price` and `source`, as people use them."""
 
 import json
+import signal
 from decimal import Decimal
 
 from typer.testing import CliRunner
@@ -11,9 +12,10 @@ from outcry.devnet.lab.crash.crowd import crowd_names
 from outcry.devnet.traders import running_nodes, wallet_of
 from outcry.features.perpetuals.service.oracle.steering import read_steering
 from tests.devnet.conftest import ON_SMALL_CLUSTER
-from tests.devnet.scenarios import ETH, says, whole_report
+from tests.devnet.scenarios import ETH, devnet, says, whole_report
 
 pytestmark = ON_SMALL_CLUSTER
+XOM = "XOM-PERP"
 
 
 async def nothing_is_left_of(cluster, size):
@@ -47,6 +49,17 @@ async def test_a_first_crash_shows_liquidations_and_that_all_money_is_there(
     await nothing_is_left_of(small_cluster, 6)
 
 
+async def test_ctrl_c_ends_the_move_and_the_crowd_leaves_nothing_open(small_cluster):
+    words = "--rise", "50%", "--seconds", 600, "--market", XOM, "--crowd", 1
+    async with devnet(small_cluster, "crash", *words) as crash:
+        await crash.says("a rise by 50%")
+        crash.process.send_signal(signal.SIGINT)
+        assert "the prices walk on" in await crash.ends(130)
+    course = read_steering(small_cluster.layout.steering).courses["XOM"]
+    assert (course.shocks, course.released_ms > 0) == ((), True)
+    await nothing_is_left_of(small_cluster, 1)
+
+
 def test_a_price_that_is_set_becomes_the_index(small_cluster):
     def outcry(*words):
         return CliRunner().invoke(app, [*words, "--dir", str(small_cluster.layout.root)])
@@ -58,3 +71,12 @@ def test_a_price_that_is_set_becomes_the_index(small_cluster):
     assert outcry("source", "g0", "zero").exception.code == "E907"
     assert outcry("price", "BTC-PERP", "walk").exit_code == 0
     assert read_steering(small_cluster.layout.steering).courses["BTC"].released_ms
+
+
+async def test_a_network_without_simulated_prices_gets_a_next_step(small_cluster):
+    await says(small_cluster, "price")
+    small_cluster.stop_node("v0")
+    try:
+        assert "error E936" in await says(small_cluster, "crash", code=1)
+    finally:
+        small_cluster.start_node("v0")

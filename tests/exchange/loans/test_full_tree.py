@@ -65,7 +65,6 @@ def surcharges(world, token=ETH_TOKEN):
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("gains", [True, False])
-@pytest.mark.essential
 def test_the_fee_doubles_only_for_the_token_and_direction_that_are_used(fill, gains):
     world = lent()
     spoiler = world.person(ETH=0.0001)

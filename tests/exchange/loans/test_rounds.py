@@ -57,7 +57,6 @@ def test_a_round_takes_the_debt_and_five_percent_and_shows_only_sums():
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_each_pledge_loses_the_same_part_and_a_hopeless_position_all():
     world = lent()
     alice, bob = world.borrower(4_000, ETH=1, BTC=0.05), world.borrower(2_000, ETH=1)

@@ -42,7 +42,6 @@ def fail_everywhere(monkeypatch):
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("fail", [fail_in_btc, fail_everywhere])
-@pytest.mark.essential
 def test_margin_behind_a_paused_position_stays_whatever_its_owner_tries(monkeypatch, fail):
     network = Network()
     fail(monkeypatch)
@@ -73,7 +72,6 @@ def test_other_perpetual_markets_go_on(monkeypatch):
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("fail", [fail_in_btc, fail_everywhere])
-@pytest.mark.essential
 def test_after_its_pause_a_market_reopens_as_after_a_halt_and_liquidates(monkeypatch, fail):
     network = Network()
     with monkeypatch.context() as patch:

@@ -36,7 +36,6 @@ def _fatal_price(monkeypatch):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.essential
 def test_a_payment_that_funds_a_failing_order_is_not_paused():
     network = Network()
     [poor] = network.crowd(1)
@@ -45,7 +44,6 @@ def test_a_payment_that_funds_a_failing_order_is_not_paused():
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_a_market_whose_trade_funds_a_failing_order_goes_on():
     network = Network()
     [poor] = network.crowd(1)
@@ -91,7 +89,6 @@ def test_an_exit_is_paused_for_everybody_only_after_it_has_failed_for_several(mo
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_scheduled_work_and_an_order_that_fail_in_one_block_get_a_pause_each(monkeypatch):
     network = Network()
     plant(monkeypatch, Expiries, "begin_block")

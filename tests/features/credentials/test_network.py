@@ -15,13 +15,18 @@ from outcry.chat.faults import RoomRestricted
 from outcry.client import RefusedByNode
 from outcry.client.synchronous import Trader
 from outcry.exchange.types.scopes import Scope
+from outcry.features.credentials.cli.doctor import check_credentials
 from outcry.features.credentials.lib import scheme
+from outcry.features.credentials.lib.holder import HeldCredential
 from outcry.features.credentials.lib.issuer import IssuerKeys
+from outcry.features.credentials.types.actions import AdmitIssuer
+from outcry.features.credentials.types.errors import ShowingRefused
 from outcry.primitives import keystore
 from outcry.testing import local_node
 from tests.cli.conftest import outcry  # noqa: F401
-from tests.features.credentials.world import BORN, ISSUER, KEYS, NAME
+from tests.features.credentials.world import BORN, ISSUER, KEYS, NAME, credential
 from tests.features.tokens.journey import operators
+from tests.waiting import wait_until
 
 
 def personal_data_in(data):
@@ -124,3 +129,20 @@ def test_a_credential_opens_a_market_and_a_room_and_leaves_no_personal_data(
 
     run("vote remove-issuer 1 --wallet op")
     assert "no valid claim" in run("credential claims --wallet alice")
+
+
+@pytest.mark.long
+def test_holder_and_operator_learn_why_a_showing_fails_or_waits(scene, monkeypatch):
+    alice, held = scene.alice, credential()
+    resolve(scene.node.url, scene.folder, AdmitIssuer(ISSUER))
+    monkeypatch.setattr(HeldCredential, "prove", lambda *_: b"no proof")
+    alice.confirm(alice.credentials.show(held))
+    with pytest.raises(ShowingRefused, match="invalid"):
+        alice.credentials.wait_checked()
+
+    monkeypatch.setattr(scheme, "is_installed", lambda: False)
+    alice.confirm(alice.credentials.show(held))
+    wait_until(lambda: "anoncreds" in alice.credentials.wait_checked(0).showing.reason)
+    assert "anoncreds>=" in scene.node.log.read_text()
+    config = SimpleNamespace(node=SimpleNamespace(role="validator"))
+    assert "anoncreds>=" in str(*check_credentials(config, scene.node.genesis))

@@ -11,6 +11,7 @@ from msgspec.structs import replace
 from outcry.features.credentials.lib import scheme
 from outcry.features.credentials.lib.files import CredentialRequest, IssuerOffer
 from outcry.features.credentials.lib.holder import HeldCredential
+from outcry.features.credentials.lib.issuer import IssuerKeys
 from outcry.features.credentials.lib.presentations import presentation_of
 from outcry.features.credentials.rules.showings import Showing
 from outcry.features.credentials.service import checking
@@ -135,3 +136,12 @@ def test_without_the_extra_the_error_names_it(monkeypatch):
     monkeypatch.setitem(sys.modules, "anoncreds", None)
     with pytest.raises(AnonCredsMissing, match='pip install "anoncreds'):
         HeldCredential.request(KEYS.public)
+
+
+@pytest.mark.long
+async def test_new_keys_prove_only_for_their_own_issuer():
+    keys = IssuerKeys.generate("Other", ["de"])
+    held, request = HeldCredential.request(keys.public)
+    proof = held.accept(keys.issue(request, **PERSON)).prove(NETWORK, OWNER, CLAIM)
+    assert await check(proof, key=keys.public.issuer.key) == "valid"
+    assert await check(proof) == "invalid"

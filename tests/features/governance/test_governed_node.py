@@ -5,9 +5,11 @@ import json
 import pytest
 from msgspec.structs import replace
 
-from outcry.client.synchronous import Trader
+from outcry.client.synchronous import Trader, Viewer
 from outcry.exchange.types.scopes import Scope
 from outcry.features.governance import service
+from outcry.node.genesis.document import agreement
+from outcry.node.validators.participation import Participation
 from outcry.testing import local_node
 from tests.cli.conftest import outcry  # noqa: F401
 from tests.features.tokens.journey import operators
@@ -94,3 +96,34 @@ def test_clients_use_the_values_in_force_but_no_unsigned_payout_fee(node, run, m
     monkeypatch.setattr(service, "_parameter_view", lambda one: replace(honest(one), value=10**7))
     with Trader.connect(node.url, wallet) as trader:
         assert trader.withdrawal("USD", 50).fee < 10**7
+
+
+@pytest.fixture
+def _restored_alike(node, monkeypatch):
+    """Check before each block that a restored node would have the same times for its duties."""
+    before, differences = Participation.before, []
+
+    def comparing(own, block, *others):
+        twin = Participation.restored(node.genesis, agreement(node.genesis).committee, own.record())
+        times = [(vars(one.seeds), one.challenges.epoch_ms) for one in (own, twin)]
+        differences.append(times[0] != times[1])
+        return before(own, block, *others)
+
+    monkeypatch.setattr(Participation, "before", comparing)
+    yield
+    assert set(differences) == {False}
+
+
+@pytest.mark.usefixtures("_restored_alike")
+def test_epochs_have_their_new_length_from_the_one_after_the_change(node, run):
+    next_epoch(node, run)
+    run(f"vote propose epoch_length={EPOCH_S // 4}s --text Faster")
+    run("vote accept 1")
+    next_epoch(node, run)
+    with Viewer.connect(node.url) as viewer:
+        for length_s in EPOCH_S, EPOCH_S // 4:
+            listing = viewer.validators()
+            assert listing.ends_ms - listing.began_ms == 1_000 * length_s
+            node.advance(length_s * 0.9, step=length_s * 0.3)
+            assert viewer.status().epoch == listing.epoch
+            next_epoch(node, run, length_s / 10)

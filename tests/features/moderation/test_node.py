@@ -85,6 +85,23 @@ def test_a_denied_word_denies_the_bundle_until_it_is_allowed(shop, run):
 
 
 @pytest.mark.long
+def test_a_discussion_hides_denied_words_and_goes_with_its_listing(shop, run):
+    seller = shop.traders[0]
+    number, bundle = publish(shop, seller, "Bowl")
+    room = f"listing-{number}"
+    seller.say(room, "ask me")
+    seller.say(room, "I have tortoiseshell, too")
+    run("shop", "deny", "--word", "tortoiseshell")
+    wait_until(lambda: [one.text for one in seller.history(room, limit=1)] == ["ask me"])
+    with seller.listen(room) as messages:
+        seller.say(room, "more tortoiseshell")
+        seller.say(room, "or wood")
+        assert next(one.text for one in messages if one.text != "ask me") == "or wood"
+    run("shop", "deny", "--cid", bundle)
+    wait_until(lambda: not seller.history(room))
+
+
+@pytest.mark.long
 def test_a_denied_file_is_deleted_refused_and_denies_the_bundle_that_has_it(shop, run, tmp_path):
     seller, path = shop.traders[0], tmp_path / "manual.txt"
     path.write_text("copied")

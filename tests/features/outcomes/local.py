@@ -16,6 +16,7 @@ from outcry.features.feeds.rules import Feeds
 from outcry.features.feeds.types.actions import AddFeeds, FeedReport
 from tests.client.terms.trusting import accept_any
 from tests.features.feeds.world import RAIN
+from tests.features.outcomes.world import move
 
 
 @contextmanager
@@ -52,6 +53,12 @@ def add_feed(node, terms=RAIN, **changes):
     with trader_of(node, operator_wallet(node)) as operator:
         send(operator, AddFeeds([terms_from_now(node, terms, **changes)]))
     return feeds_of(node).added
+
+
+def halt_by_a_move(node):
+    """Resolve on a move without any notice, which halts all outcome markets."""
+    with trader_of(node, operator_wallet(node)) as operator:
+        send(operator, move())
 
 
 def advance_to(node, time_ms):

@@ -127,6 +127,18 @@ def test_operators_require_a_credential(outcry_node, outcry, alice):  # noqa: F8
 
 
 @pytest.mark.long
+@pytest.mark.usefixtures("alice")
+def test_a_halt_shows_before_any_order_is_sent(outcry_node, bob):
+    bob("outcome buy 1 yes 5")
+    assert "can be sold" in str(bob("portfolio --json"))
+    local.halt_by_a_move(outcry_node)
+    assert "halted" in bob("outcome list")
+    assert "no orders, because operators are moving" in bob("outcome show 1")
+    assert "E380" in bob("outcome sell 1 yes all --dry-run", code=1)
+    assert "can be sold" not in str(bob("portfolio --json"))
+
+
+@pytest.mark.long
 def test_withdrawing_all_cancels_orders_and_names_what_waits(alice, bob):
     bob("outcome buy 1 yes 5")
     assert "5 of your contracts, and reserve 6 USD for orders and 100" in alice("wallet balance")

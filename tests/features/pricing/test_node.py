@@ -6,6 +6,7 @@ from pathlib import Path
 import httpx
 import pytest
 
+from outcry.chat import _retention
 from outcry.client import RefusedByNode, Wallet, files
 from outcry.client.synchronous import Trader
 from outcry.exchange.types.service_prices import GB, MONTH_MS
@@ -16,6 +17,7 @@ from outcry.node.api.sending import ResponseSlots
 from outcry.node.faults import TooManyRequests
 from tests.cli.conftest import outcry  # noqa: F401
 from tests.features.marketplace.rules.world import terms
+from tests.waiting import wait_until
 
 pytestmark = pytest.mark.long
 
@@ -63,6 +65,22 @@ def test_payments_show_in_the_shares_and_in_the_export(command, outcry_node, tra
     assert (income["trading"], income["marketplace"]) == ("0", "35")
     assert income["chat_and_storage"].startswith("14.014")
     assert ",20,XOM,20,XOM,group video in block" in command("export")
+
+
+def test_premium_chat_gives_history_and_space_until_it_ends(outcry_node, trader, monkeypatch):
+    monkeypatch.setattr(_retention, "MESSAGE_BOUNDS", _retention.Bounds(30, 2, 2))
+    trader.confirm(trader.pricing.subscribe("premium_chat"))
+    trader.confirm(trader.rooms.set_room("lounge"))
+    for number in range(7):
+        trader.say("#lounge", str(number))
+
+    def limits():
+        said = httpx.get(f"{outcry_node.url}/v1/chat/%23lounge").json()["messages"]
+        return len(said), trader.files().bytes_max
+
+    assert limits() == (6, 5 * GB)
+    outcry_node.advance(MONTH_MS // 1_000, step=MONTH_MS // 1_000)
+    wait_until(lambda: limits() == (2, GB))
 
 
 def test_credit_pays_once_for_each_download_beyond_the_free_rate(command, trader, monkeypatch):

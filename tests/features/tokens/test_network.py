@@ -51,6 +51,27 @@ def scene(tmp_path, outcry, monkeypatch):  # noqa: F811
         yield SimpleNamespace(node=node, alice=alice, bob=bob, run=run)
 
 
+def test_an_unsound_token_is_refused_with_the_reason(scene):
+    alice, evm = scene.alice, scene.node.evm
+    fee = journey.deploy_odd(evm, "FeeToken", alice.wallet)
+    cases = {
+        "FEE": (fee, "10000 of 1000000 units were taken in a transfer"),
+        "REBASE": (journey.deploy_odd(evm, "SharesToken", alice.wallet), "change by themselves"),
+        "UNI": (journey.deploy_link(evm, alice.wallet), "has the symbol 'LINK'"),
+        "TWIN": (alice.genesis.contracts[1].address, "the contract of USD"),
+        "NONE": (b"\x77" * 20, "no ERC-20 contract"),
+    }
+    for symbol, (contract, _) in cases.items():
+        alice.confirm(alice.tokens.propose(symbol, contract))
+    found = journey.tried(alice)
+    for symbol, (_, reason) in cases.items():
+        assert found[symbol].state == "refused"
+        assert reason in found[symbol].reason
+    assert "refused" in scene.run("token proposals")
+    said = scene.run(f"vote token 1 0x{fee.hex()} --size 1 --wallet operator", code=1)
+    assert f"E693: FEE has not passed its trial: {cases['FEE'][1]}" in said
+
+
 def test_a_later_token_works_from_its_proposal_to_the_emergency_exit(scene):
     contract = journey.deploy_link(scene.node.evm, scene.alice.wallet).hex()
     scene.run(f"token propose link 0x{contract} --yes --wallet alice")
@@ -129,3 +150,13 @@ def check_exit(scene):
         if line.startswith("   data"):
             bob.chain.send(node.genesis.vault, bytes.fromhex(line.split("0x")[1]), "exit")
     assert bob.chain.token_balance(LINK) == 4 * journey.WEI + held * 10**12
+
+
+def test_a_listed_perpetual_market_gets_prices_and_trades(scene):
+    scene.run("vote perpetual sol --price-step 0.001 --size-step 0.1 --wallet operator")
+    scene.node.advance(5)
+    for trader, order in ((scene.alice, scene.alice.sell), (scene.bob, scene.bob.buy)):
+        trader.accept_terms("SOL-PERP")
+        trader.confirm(trader.perpetuals.add_margin("USD", "100"))
+        trader.confirm(order("SOL-PERP", "1", "100"))
+    assert "SOL-PERP" in scene.run("position list --wallet bob")

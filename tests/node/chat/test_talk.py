@@ -92,7 +92,6 @@ def texts(talk):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_a_peer_that_answers_slowly_and_for_ever_hides_no_message(house, monkeypatch):
     monkeypatch.setattr(talk_module, "COMPARE_MS_MAX", 500, raising=False)
     monkeypatch.setattr(talk_module, "SYNC_PAUSE_MS", 10)
@@ -127,7 +126,6 @@ async def test_a_peer_that_answers_slowly_and_for_ever_hides_no_message(house, m
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_questions_of_other_nodes_take_one_thread_at_a_time(house):
     async with house.open(0) as talk, trio.open_nursery() as nursery:
         overview = talk.service.overview(1)

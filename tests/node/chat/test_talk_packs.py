@@ -117,7 +117,6 @@ def unsynchronised(monkeypatch):
 
 @pytest.mark.long
 @pytest.mark.usefixtures("unsynchronised")
-@pytest.mark.essential
 async def test_what_is_said_anywhere_is_passed_on_to_all(tmp_path):
     async with open_places(tmp_path, validators=2, gateways=2) as places:
         said = []

@@ -1,8 +1,13 @@
 """A node with `history` under [storage]: its configuration, its diagnosis and its indexer."""
 
+from contextlib import ExitStack
+
+import httpx
 import pytest
+import trio
 
 from outcry.cli.doctor.database_checks import check_database
+from outcry.client import Trader, Wallet
 from outcry.node.config import load_config
 from outcry.node.faults import ConfigInvalid
 from outcry.node.history.service import _Worker
@@ -10,9 +15,10 @@ from outcry.node.tables import feature_tables
 from outcry.storage import Index
 from outcry.storage.history.postgresql.url import DatabaseUrl
 from tests.children import children_running
-from tests.client.single_node import CONFIG
+from tests.client.single_node import CONFIG, running_network
 from tests.postgresql import PASSWORD, needs_server
 from tests.storage.chain_writer import NETWORK, record_of
+from tests.waiting import WAIT_S, wait_until
 
 
 def section(url):
@@ -73,3 +79,48 @@ def test_the_indexers_process_writes_to_postgresql_and_shows_no_password(tmp_pat
             assert PASSWORD not in str(process.cmdline())
         finally:
             worker.stop()
+
+
+@pytest.fixture
+def network(tmp_path, postgresql):
+    """A validator that has started while its database was away."""
+    url = postgresql.new_url()
+    with ExitStack() as stack:
+        with postgresql.away():
+            running = stack.enter_context(running_network(tmp_path, configured=section(url)))
+        yield running
+
+
+@needs_server
+def test_a_node_trades_while_postgresql_is_away(network, postgresql):
+    seller, buyer = Wallet.create(), Wallet.create()
+
+    async def trade():
+        for wallet, token, units, place in (
+            (seller, "BTC", "1", Trader.sell),
+            (buyer, "USD", "30000", Trader.buy),
+        ):
+            network.bank.fund(wallet, 10**10)
+            with trio.fail_after(WAIT_S):
+                async with Trader.connect(network.url, wallet, evm=network.bank.url) as trader:
+                    await trader.wait_credited(await trader.deposit(token, units))
+                    await trader.wait_executed((await trader.authorize()).id)
+                    await trader.wait_executed((await place(trader, "BTC-USD", "1", "20000")).id)
+
+    def trades():
+        path = "/v1/markets/BTC-USD/trades"
+        return httpx.get(network.url + path, trust_env=False, timeout=WAIT_S)
+
+    def diagnosis():
+        return check_database(load_config(network.config), network.bank.genesis)[0]
+
+    wait_until(lambda: trades().is_success)
+    with postgresql.away():
+        trio.run(trade)
+        assert "E605" in trades().text
+        assert "E637" in diagnosis().what
+    assert len(wait_until(lambda: trades().json().get("trades"))) == 1
+    assert "writable and at height" in diagnosis().what
+    log = network.config.with_name("node.log").read_text()
+    assert "E637" in log
+    assert PASSWORD not in log

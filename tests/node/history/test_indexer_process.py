@@ -19,7 +19,6 @@ def workers():
 
 @pytest.mark.process
 @pytest.mark.parametrize("fate", sized([signal.SIGKILL], [signal.SIGKILL, signal.SIGSTOP]))
-@pytest.mark.essential
 async def test_every_fill_is_found_while_the_process_fails_and_is_replaced(
     tmp_path, monkeypatch, fate
 ):

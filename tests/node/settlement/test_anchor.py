@@ -100,7 +100,6 @@ async def cut(houses, number, height, signers=b""):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_each_rollup_is_sent_once_and_the_last_one_says_who_signs_the_next(validators):
     houses, anchors = validators(turn_ms=1_000 * PATIENCE_S)
     async with trio.open_nursery() as nursery:
@@ -197,7 +196,6 @@ async def test_a_long_inbox_keeps_no_rollup_waiting(validators, long_inbox):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_reading_a_long_inbox_is_no_outage(validators, long_inbox):
     _, anchors = validators()
     observer = Observer(long_inbox(anchors[0]._chain), poll_ms=10, next_entry=lambda: 0)

@@ -62,7 +62,6 @@ async def test_a_forged_withdrawal_raises_a_lasting_alert_without_a_window(valid
 
 
 @pytest.mark.parametrize("version", [2, 3])
-@pytest.mark.essential
 async def test_a_quorum_objects_in_a_standstill_before_the_block_is_confirmed(validators, version):
     houses, anchors, chain = await started(
         validators, true_blocks=1, window_s=WINDOW_S_MIN, confirmations="finalized", version=version

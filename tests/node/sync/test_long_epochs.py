@@ -7,6 +7,7 @@ from contextlib import contextmanager
 
 import httpx
 import msgspec
+import psutil
 import pytest
 
 from outcry.client.synchronous import Trader
@@ -143,6 +144,17 @@ def test_a_restart_keeps_the_explanations_of_the_election(tmp_path):
 
 def test_the_history_at_the_start_of_an_epoch_has_the_fields_that_releases_read():
     assert msgspec.msgpack.decode(History([], [], [], []).encode()) == [[], [], [], []]
+
+
+@pytest.mark.process
+def test_a_repeated_sigterm_does_not_cost_the_last_snapshot(tmp_path):
+    with single_node.running_network(tmp_path) as network:
+        status = f"{network.url}/v1/status"
+        wait_until(lambda: httpx.get(status, trust_env=False).json()["height"])
+        process = psutil.Process(httpx.get(status, trust_env=False).json()["pid"])
+        process.terminate()
+        wait_until(lambda: process.terminate() or events(tmp_path / "node.log", "stopping"))
+    assert events(tmp_path / "node.log", "local_snapshot_taken")
 
 
 @pytest.mark.process

@@ -3,6 +3,7 @@
 import os
 import threading
 from dataclasses import replace
+from unittest.mock import patch
 
 import pytest
 
@@ -89,6 +90,23 @@ async def test_a_crash_leads_back_to_the_newest_snapshot_that_the_index_has(node
         assert node.content() == first
         node.execute()
         assert node.content() == second
+
+
+@pytest.mark.long
+async def test_ten_times_the_notes_add_no_read_and_only_page_tables(node):
+    node.block_notes = 1_200
+    libc, sizes, reads = file_buffer._libc(), [], []
+    for blocks in (1, 9):
+        for _ in range(blocks):
+            node.execute()
+            node.record()
+        sizes.append(await node.save())
+        with patch.object(libc, "pread", wraps=libc.pread) as pread:
+            node.start()
+        reads.append(pread.call_count)
+    assert reads[0] == reads[1]
+    assert node.exchange.notes.log.leaves == 12_000
+    assert sizes[1] < 1.3 * sizes[0]  # the tree has three more levels, each with its last page
 
 
 async def test_a_thread_makes_the_pages_durable_before_the_snapshot(node, monkeypatch):

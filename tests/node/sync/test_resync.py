@@ -120,7 +120,6 @@ def assert_unchanged(world, node):
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("having", [0, 1], ids=["all have pruned", "one withholds its blocks"])
-@pytest.mark.essential
 async def test_a_stuck_node_takes_a_snapshot_and_keeps_what_only_it_has(world, having):
     node = stuck_node(world)
     assert await attempt(world, node, peers(world, having=having))
@@ -134,7 +133,6 @@ async def test_a_stuck_node_takes_a_snapshot_and_keeps_what_only_it_has(world, h
     [{"pruned": 0}, {"pruned": 0, "having": 1}, {"having": 2}, {"signers": 2}],
     ids=["no peers", "nothing is pruned", "one peer lies", "too few have signed"],
 )
-@pytest.mark.essential
 async def test_a_node_keeps_its_index_without_a_reason_and_a_signed_snapshot(world, network):
     node = stuck_node(world)
     assert not await attempt(world, node, peers(world, **network))

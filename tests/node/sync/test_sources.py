@@ -1,6 +1,7 @@
 """A new archive reads the chain from folders, web servers and IPFS, across protocol upgrades."""
 
 import shutil
+import subprocess
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
@@ -26,9 +27,11 @@ from outcry.storage.archive import write_archive
 from outcry.storage.faults import SourceUnusable
 from outcry.storage.segments import files
 from outcry.testing import LocalNode, local_node
+from tests.ipfs import KUBO, running_ipfs
 from tests.node.sync.new_archive import UNCERTAIN_HEIGHTS, archive_config, catch_up
 from tests.node.sync.test_long_epochs import events
 from tests.sizes import sized
+from tests.waiting import wait_until
 
 pytestmark = [pytest.mark.long, pytest.mark.xdist_group("sources")]
 
@@ -146,6 +149,22 @@ def test_an_archive_passes_over_a_missing_source_and_a_lying_one(chain, tmp_path
     with (tmp_path / "liar" / FIRST).open("wb") as file:
         write_archive(file, cid_of(wires[0]), [(cid_of(wire), wire) for wire in wires])
     assert catches_up(chain, tmp_path, ["missing", "liar", chain.segments])
+
+
+@pytest.mark.extras("kubo")
+@pytest.mark.parametrize("kind", ["kubo"])
+def test_one_cid_of_a_folder_or_a_batch_is_enough_for_an_archive(chain, tmp_path, kind):
+    def ipfs(*words):
+        environment = {"IPFS_PATH": str(tmp_path / "repo"), "HOME": str(tmp_path)}
+        return subprocess.check_output([KUBO, *words], env=environment, text=True).strip()
+
+    with running_ipfs(kind, tmp_path):
+        address = tmp_path / "repo" / "gateway"
+        gateway = wait_until(lambda: address.exists() and address.read_text())
+        folder = ipfs("add", "-r", "-Q", chain.segments)
+        assert catches_up(chain, tmp_path / "one", [f"{gateway}/ipfs/{folder}"])
+        ipfs("dag", "import", *chain.segments.iterdir())
+        assert catches_up(chain, tmp_path / "other", [f"{gateway}/{chain.root}"])
 
 
 def test_each_segment_takes_one_request(chain, tmp_path):

@@ -20,7 +20,7 @@ from outcry.exchange import admit
 from outcry.exchange.envelope import seal_envelope
 from outcry.node.config import load_config
 from outcry.node.genesis.document import save_genesis
-from outcry.node.keys import load_keys, save_keys
+from outcry.node.keys import load_keys, save_keys, take_unused_note
 from outcry.node.opening import open_node
 from outcry.node.validators.rotation import Rotation, RotationFiles
 from outcry.storage import Journal
@@ -31,10 +31,13 @@ from tests.node.validators.rotating import (
     LIMIT,
     NEW,
     OLD,
+    ONCE,
     OWNER,
     PATIENCE_S,
     SCRYPT_N,
     SECRET,
+    STEPS,
+    killed_after,
 )
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -85,6 +88,21 @@ def test_a_node_whose_next_keys_are_in_force_opens_again_with_them_and_signs(
     assert load_keys(node_files.keystore, SECRET) == NEW
     assert _has_voted(node_files.journal, HEIR)
     assert not _has_voted(node_files.retired(OWNER)[1], OWNER)
+
+
+@pytest.mark.process
+def test_a_node_that_was_killed_while_its_keys_were_replaced_starts_with_the_next_ones(
+    node_files: RotationFiles,
+) -> None:
+    network = genesis_of(NEW).network_id()
+    take_unused_note(node_files.keystore)
+    node_files.journal.parent.mkdir()
+    Journal.open(node_files.journal, OWNER, network, once=ONCE).close()
+    killed_after(STEPS.index("keystore retired") + 1, node_files, network)
+    assert not node_files.keystore.exists()
+    with running(node_files) as child:
+        _wait_until_it_signs(_next_line(child, "ready")["api"])
+    assert _has_voted(node_files.journal, HEIR)
 
 
 async def test_a_node_helps_to_open_what_was_sealed_to_the_keys_that_it_had(

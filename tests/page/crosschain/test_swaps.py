@@ -3,6 +3,7 @@
 import math
 import time
 
+import pytest
 from playwright.sync_api import expect
 
 from outcry.client import parse_address
@@ -107,6 +108,14 @@ def test_a_withdrawal_without_a_payment_is_taken_back(page, wallet, solver, monk
     assert lock_of(solver, wallet).status == "taken_back"
 
 
+@pytest.mark.long
+def test_a_rejected_payment_returns_the_lock(page, wallet, base, solver):
+    wallet.refusing.add(PAY)
+    begin(page, "Deposit")
+    expect(dialog(page)).to_contain_text(UNDONE)
+    assert (usdc(base, wallet), lock_of(solver, wallet).status) == (500, "returned")
+
+
 def test_a_payment_that_is_confirmed_after_the_swaps_end_comes_back(page, wallet, base, solver):
     wallet.holds = True
     begin(page, "Deposit")
@@ -123,3 +132,29 @@ def test_a_payment_that_is_confirmed_after_the_swaps_end_comes_back(page, wallet
     click(dialog(page), "Send gas")
     expect(dialog(page)).to_contain_text(UNDONE)
     assert usdc(base, wallet) == 500
+
+
+@pytest.mark.long
+def test_an_expired_withdrawal_ends_only_by_a_proof_of_absence(page, solver):
+    expire = """name => new Promise(done => {
+      indexedDB.open(name).onsuccess = ({ target }) => {
+        const change = target.result.transaction("swaps", "readwrite");
+        change.oncomplete = () => done();
+        change.objectStore("swaps").openCursor().onsuccess = ({ target: { result } }) => {
+          result.value.terms.expiresMs -= 600_000;
+          result.update(result.value);
+        };
+      };
+    })"""
+    page.on("dialog", lambda question: question.accept())
+    for path in "**/crosschain/relay", "**/absence-proof*":
+        page.route(path, lambda route: route.fulfill(json={}))
+    begin(page, "Withdraw")
+    expect(warning(page)).to_contain_text("It is under way")
+    page.evaluate(expire, f"outcry.swaps.0x{solver.trader.network.hex()}")
+    page.reload()
+    click(warning(page), "Show")
+    expect(dialog(page)).to_contain_text("no valid proof of a lock")
+    page.unroute("**/absence-proof*")
+    expect(dialog(page)).to_contain_text("The swap has no lock")
+    expect(warning(page)).to_be_hidden()

@@ -5,10 +5,10 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from tests.page.browser import PHONE
+from tests.page.browser import PHONE, serious_faults
 from tests.page.test_liquidity import field, free
 from tests.page.test_money import open_account
-from tests.page.trading import press
+from tests.page.trading import fact, press
 from tests.page.wallet import funded
 
 SUBMISSIONS = re.compile(r"/v1/envelopes(\?|$)")
@@ -34,6 +34,33 @@ def review(dialog, to, amount):
     field(dialog, "To").fill(to)
     field(dialog, "Amount").fill(amount)
     press(dialog, "Review")
+
+
+def test_a_name_is_paid_after_a_review_and_max_sends_the_rest(page, bob):
+    dialog, address = open_send(page), bob.wallet.address.lower()
+    before = dollars(bob, address)
+    mistakes = {
+        "nobody": "Nobody has the name",
+        "0x12": "copy the whole address",
+        "0x" + "12" * 20: "has no account",
+        page.wallet.address: "your own account",
+    }
+    for to, problem in mistakes.items():
+        review(dialog, to, "1")
+        expect(dialog.get_by_role("alert")).to_contain_text(problem)
+    review(dialog, " @Bob ", "12,5")
+    expect(dialog).to_contain_text(f"12.5 USDto @bob{address}")
+    assert serious_faults(page) == []
+    press(dialog, "Confirm and send")
+    press(dialog, "Make another payment")
+
+    expect(dialog).to_contain_text("Available 87.50 USD")
+    field(dialog, "To").fill(address)
+    for name in ("Max USD", "Review", "Confirm and send"):
+        press(dialog, name)
+    dialog.get_by_role("link", name="View in the explorer").click()
+    expect(fact(page, "State")).to_contain_text("Executed")
+    assert dollars(bob, address) == before + 100
 
 
 def test_a_retry_after_a_false_refusal_and_a_reload_sends_the_same_bytes(page, bob):

@@ -16,7 +16,7 @@ from tests.lying.proxy import LyingNode, honest
 from tests.page.browser import served
 from tests.page.frame.test_send import open_send, review
 from tests.page.loading.weight import PAGE
-from tests.page.lying.scripts import Repeater, changing
+from tests.page.lying.scripts import Pretender, Repeater, after_authorizing, changing
 from tests.page.test_liquidity import expect_notice, field
 from tests.page.test_money import open_account
 from tests.page.trading import Form, confirm_terms, fact, open_view, press, rows, show
@@ -194,6 +194,20 @@ def test_a_payment_that_a_node_holds_back_is_called_neither_paid_nor_expired(
     expect(dialog).to_contain_text(PAID)
 
 
+def test_a_payment_that_the_exchange_has_rejected_is_not_called_paid(page, liar, node, bob):
+    """The node passes it on only when the money is in the margin."""
+    pretend = after_authorizing(Pretender(liar))
+    liar.script = pretend
+    expect(dialog := send(page)).to_contain_text("may still be executed")
+    with Trader.connect(node.url, Wallet.from_hex(page.wallet.secret)) as owner:
+        owner.confirm(owner.authorize())
+        owner.confirm(owner.perpetuals.add_margin("USD", 10_000))
+    before = bob.balances()
+    liar.deliver_all()
+    expect(dialog).to_contain_text("the signed balances do not show it")
+    assert bob.balances() == before
+
+
 def test_withdrawing_everything_goes_on_after_a_reload_at_each_step(page, liar, judge, node):
     grants = AnyKey(Scope.WITHDRAW | Scope.TRADE | Scope.TRANSFER | Scope.CHAT)
     intent = Intent(
@@ -314,6 +328,20 @@ def test_a_later_market_is_confirmed_once_and_false_terms_are_refused_then(page,
     form.place(price="1", size="1")
     expect_notice(page, "E556")
     assert not liar.captured
+
+
+@pytest.mark.usefixtures("bob")
+def test_a_name_that_has_changed_hands_is_paid_only_after_a_question(page):
+    press(dialog := send(page), "Make another payment")
+    # A name is free only 30 days after it was given up, so the record is changed instead.
+    [record] = [key for key in page.evaluate("Object.keys(localStorage)") if key.endswith(".bob")]
+    before = "0x" + "12" * 20
+    page.evaluate("([key, it]) => localStorage.setItem(key, JSON.stringify(it))", [record, before])
+    review(dialog, "bob", "1")
+    confirm = dialog.get_by_role("button", name="Confirm and send")
+    expect(confirm).to_be_disabled()
+    dialog.get_by_label(f"its address was {before}").check()
+    expect(confirm).to_be_enabled()
 
 
 def test_a_real_network_is_named_before_the_first_deposit_and_then_pinned(cluster, liar, visit):

@@ -55,9 +55,9 @@ def tabs(liar):
 
 
 @contextmanager
-def borrower(liar, tabs):
+def borrower(liar, tabs, *parts):
     """A trader of the SDK with notes, lent money and a loan, whose keys the page has too."""
-    with person.invested(liar.node, person.notes, person.loans, person.other_lender) as trader:
+    with person.invested(liar.node, person.notes, person.loans, *parts) as trader:
         assert tabs.call(trader.wallet, ["enable"]) == ""
         assert tabs.call(trader.wallet, ["unlock", spending_key_of(trader.wallet).text()]) == ""
         yield trader
@@ -66,7 +66,7 @@ def borrower(liar, tabs):
 @pytest.fixture(scope="module")
 def ann(liar, tabs):
     """A borrower who has notes enough for all tests that leave her something."""
-    with borrower(liar, tabs) as trader:
+    with borrower(liar, tabs, person.other_lender) as trader:
         for token in "USD", "XOM":
             trader.confirm(trader.notes.shield(token, 10_000))
         yield trader
@@ -74,7 +74,7 @@ def ann(liar, tabs):
 
 @pytest.fixture
 def leaver(liar, tabs):
-    with borrower(liar, tabs) as trader:
+    with borrower(liar, tabs, person.other_lender) as trader:
         yield trader
 
 
@@ -151,3 +151,12 @@ def test_leaving_moves_all_private_money_to_its_owner_after_any_lies(liar, tabs,
     assert {one.account for one in moved} == {leaver.address}
     assert [one.what for one in leaver.plan_withdraw_all().steps if one.place != "transit"] == []
     assert leaver.withdrawals_to_others() == []
+
+
+@pytest.mark.parametrize("node", ["the only lender"], indirect=True)
+def test_a_part_of_the_lent_money_repays_the_loan_that_holds_the_rest(liar, tabs):
+    with borrower(liar, tabs) as trader:
+        person.keep_too_little_to_repay(trader)
+        assert tabs.call(trader.wallet, ["leaveAll"], pace=1) == ""
+        left = trader.plan_withdraw_all()
+    assert {one.place for one in (*left.steps, *left.waiting)} & {"loan", "lending"} == set()

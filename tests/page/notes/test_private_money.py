@@ -2,6 +2,7 @@
 
 import re
 
+import pytest
 from playwright.sync_api import expect
 
 from outcry.client import Wallet
@@ -49,8 +50,8 @@ def another_tab(page):
     return tab
 
 
-def review(page, kind, **fields):
-    form = card(page, "Move money")
+def review(page, kind, title="Move money", **fields):
+    form = card(page, title)
     form.get_by_role("radio", name=kind).check()
     fill(form, **fields)
     press(form, "Review")
@@ -61,6 +62,11 @@ def confirm(page):
     press(page, "Confirm")
     expect(page.get_by_role("button", name="Confirm")).to_be_hidden(timeout=PROVING_MS)
     assert page.get_by_role("dialog").all_inner_texts() == []
+
+
+def is_usable(page):
+    assert serious_faults(page) == []
+    return fits(page)
 
 
 def moved(shielded, kind):
@@ -135,6 +141,63 @@ def close_while_paying(page, payee):
     url, body = sent.value.url, sent.value.post_data_json
     page.goto("about:blank")
     return lambda: page.context.request.post(url, data=body)
+
+
+@pytest.mark.long
+def test_the_page_lends_borrows_repays_and_redeems(visit, ann):
+    page, shielded = visit(path="#/loans"), ann.notes.wallet(ann.wallet)
+    press(page, "Open your private wallet")
+    plan = card(import_key(page, ann), "Lend or borrow")
+
+    def propose(deed, **fields):
+        plan.get_by_label("What you want to do").select_option(deed)
+        fill(plan, **fields)
+        expect(plan.get_by_role("alert")).to_be_hidden()
+        press(plan, "Review")
+
+    def do(deed, **fields):
+        propose(deed, **fields)
+        confirm(page)
+
+    do("Lend", amount="5000")
+    do("Open a position")
+    expect(card(page, "Position 1")).to_be_visible()
+    do("Add collateral", amount="0.5")
+    propose("Borrow", amount="300")
+    fates = iter(["continue_", "abort"])  # of its two parts
+    page.route(SPENDS, lambda route: getattr(route, next(fates))(), times=2)
+    press(page, "Confirm")
+    page.get_by_role("button", name="Back").click(timeout=PROVING_MS)
+    expect(fact(card(page, "Open transaction"), "Executed")).to_have_text("67%")
+    press(page, "Finish")
+    expect(page.get_by_text("Your notes have the loan")).to_be_visible(timeout=PROVING_MS)
+    expect(fact(card(page, "Position 1"), "Debt")).to_contain_text("300.0")
+    assert len(moved(shielded, Kind.BORROWED)) == 2
+    assert is_usable(page)
+    do("Repay", amount="all")
+    do("Take out collateral", amount="all")
+    do("Redeem", amount="all")
+    [position] = shielded.positions()
+    assert (position.debt, position.pledges, shielded.lent().shares) == (0, {}, 0)
+
+
+@pytest.mark.long
+def test_shares_are_bought_from_notes_and_redeemed(node, visit, ann):
+    page, shielded = import_key(visit(path=PATH), ann), ann.notes.wallet(ann.wallet)
+    expect(fact(review(page, "Buy", "Private liquidity"), "Proofs")).to_have_text("2")
+    expect(page.get_by_role("dialog")).to_contain_text("Privacy score")
+    assert is_usable(page)
+    confirm(page)
+    expect(card(page, "Balances")).to_contain_text("shares of fund 192")
+    dialog = review(page, "Redeem", "Private liquidity")
+    press(dialog, "Confirm")
+    expect(dialog).to_contain_text("waits for up to a minute")
+    assert is_usable(page)
+    node.advance(60, step=20)
+    expect(dialog).to_be_hidden()
+    assert moved(shielded, Kind.BOUGHT) == moved(shielded, Kind.REDEEMED) != []
+    review(page, "Withdraw", amount="5", to=ann.wallet.address)
+    expect(dialog).to_contain_text("Privacy score 1.")
 
 
 def test_a_payment_is_made_once_although_one_tab_closes_and_another_confirms_it(visit, ann):

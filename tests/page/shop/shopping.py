@@ -12,6 +12,7 @@ from outcry.client.synchronous import Trader
 from outcry.exchange.envelope import Scope
 from outcry.features.marketplace.client.drafts import DraftVariant, ListingDraft
 from tests.client.terms.trusting import accept_any
+from tests.page.browser import fits, serious_faults
 from tests.page.trading import press
 
 ADDRESS = "Erika Mustermann\nHeidestraße 17\n51147 Köln"
@@ -39,6 +40,10 @@ def draft(title, price=20, token="USD", **fields):
 
 def go(page, path):
     page.evaluate("path => { location.hash = `#/shop/${path}` }", path)
+
+
+def follow(page, name):
+    page.get_by_role("main").get_by_role("link", name=name).click()
 
 
 def card(page, title):
@@ -80,3 +85,10 @@ def review(page, stars, text):
     with step(page, "Write a review") as dialog:
         dialog.get_by_role("radio", name=f"{stars} ★").check()
         dialog.get_by_label("Your review").fill(text)
+
+
+def check_view(page, name):
+    """Check that a view fits its screen, and has no serious fault of accessibility."""
+    expect(page.get_by_text("Loading…")).to_have_count(0)
+    assert fits(page), name
+    assert serious_faults(page) == [], name

@@ -64,6 +64,23 @@ def test_a_double_click_pays_once_for_what_was_chosen_and_stores_no_key_that_pay
     expect(fact(page, "Refunded")).to_have_text("31.00 USD")
 
 
+def test_a_buyer_pays_only_for_the_revision_that_was_shown_and_can_read_it_later(other, sign_in):
+    shop = other.marketplace
+    listing = shop.publish(draft("Vase", description="As new."))
+    page = sign_in(path=f"#/shop/listing/{listing}")
+    check_out(page)
+    shop.publish(replace(shop.draft(listing), description="Chipped."))
+    pay_button(page).click()
+    expect(page.get_by_role("dialog")).to_contain_text("read the listing again")
+    press(page.get_by_role("dialog"), "Close")
+    check_out(page)
+    pay_button(page).click()
+    paid_number(page)
+    shop.publish(replace(shop.draft(listing), description="In pieces."))
+    press(page, "Show the listing as it was bought")
+    expect(page.get_by_role("dialog")).to_contain_text("Chipped.")
+
+
 def hostile_listing(shop, monkeypatch, **files):
     """Publish a listing as a seller would whose program cleans nothing."""
     monkeypatch.setattr(drafts, "clean_picture", lambda content, *_: content)

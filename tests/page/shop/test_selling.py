@@ -8,9 +8,15 @@ from PIL import ExifTags, Image
 from playwright.sync_api import expect
 
 from outcry.features.marketplace.client import DraftShipping, DraftVariant
-from tests.page.shop.shopping import picture, program
+from tests.page.browser import PHONE
+from tests.page.shop.shopping import check_view, follow, picture, program
 from tests.page.trading import cell, fact, press, rows
 from tests.page.wallet import funded
+
+SHOPIFY = """Handle,Title,Body (HTML),Variant Price,Variant Inventory Qty,Image Src,Status
+mug,=Mug <b>,<p>Caf&eacute; &#8364;</p><script>x</script>,{},3,https://shop.example/mug.png,active
+soon,Soon,,1,1,,draft
+"""
 
 
 def choose(page, label, files):
@@ -85,3 +91,35 @@ def list_lamp(page):
     expect(fact(page, "Premium, at most")).to_contain_text("XOM")
     press(page, "Publish")
     expect(cell(rows(page, "Your listings"), "Stock")).to_have_text("4")
+
+
+def test_a_seller_on_a_phone_imports_once_and_becomes_known(cluster, sign_in):
+    page = sign_in(path="#/shop/sell/import", screen=PHONE, color_scheme="light")
+    press(page, "I accept these terms")
+    choose(page, "Choose a CSV file", {"a.csv": SHOPIFY.format("free").encode()})
+    expect(page.get_by_text("Row 2, price")).to_be_visible()
+    right = {"a.csv": SHOPIFY.format("12.50").encode("utf-16")}
+    choose(page, "Choose a CSV file", right)
+    choose(page, "Choose its pictures", {"mug.png": picture("navy")})
+    expect(rows(page, "Preview", "=Mug <b>", "12.50 USD")).to_be_visible()
+    check_view(page, "import")
+    press(page, "Publish (1)")
+    expect(rows(page, "Your listings")).to_have_count(1)
+    check_view(page, "listings")
+    follow(page, "Import")
+    choose(page, "Choose a CSV file", right)
+    expect(rows(page, "Preview", "Listed already")).to_be_visible()
+
+    follow(page, "Profile")
+    fill(page, {"About you": "A potter."})
+    choose(page, "Choose a picture", {"me.jpg": photo()})
+    press(page, "Save the profile")
+    expect(page.get_by_text("Remove the profile")).to_be_visible()
+    follow(page, "Arbiter")
+    press(page, "Become an arbiter")
+    expect(page.get_by_text("You are an arbiter.")).to_be_visible()
+    with program(cluster, page.wallet) as seller:
+        [card] = seller.marketplace.listings_of(seller.address)
+        mug = seller.marketplace.listing(card.number).document
+        assert (mug.description, len(mug.pictures)) == ("Café €", 1)
+        assert seller.marketplace.profile(seller.address).about == "A potter."

@@ -1,10 +1,11 @@
 """Accounts that have code, as their owners meet the page."""
 
+import pytest
 from playwright.sync_api import expect
 
 from tests.page.test_money import ROLLUP_MS, SEND, USD, dollars_on_chain, expect_free
 from tests.page.trading import Form, press
-from tests.page.wallet import NAME, install
+from tests.page.wallet import NAME, funded, install
 from tests.page.wallets.accounts import SafeWallet
 
 
@@ -55,3 +56,12 @@ def test_a_safe_deposits_and_withdraws_and_is_asked_for_no_signature(cluster, vi
     expect_free(page, "USD", "30")
     assert dollars_on_chain(cluster, safe) == 9_970 * USD
     assert safe.asked() == ["eth_requestAccounts", SEND, SEND, SEND, SEND]
+
+
+@pytest.mark.long
+def test_a_contract_that_is_not_deployed_is_known_by_its_signature(cluster, visit, monkeypatch):
+    wallet = funded(cluster.layout, {"USD": 7})
+    monkeypatch.setattr(wallet, "_sign", lambda *_: "0x" + "6492" * 160)
+    _, dialog = connected(visit, wallet)
+    press(dialog, "Withdraw")
+    expect(dialog).to_contain_text("it asks through the vault")

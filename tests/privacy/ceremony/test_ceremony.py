@@ -5,6 +5,7 @@ from math import prod
 import pytest
 from msgspec.structs import replace
 
+from outcry.primitives import groth16
 from outcry.primitives.bn254.curve import G1, G2
 from outcry.primitives.bn254.field import ORDER
 from outcry.primitives.notes.keys import NO_CEREMONY
@@ -27,9 +28,12 @@ from tests.privacy.ceremony.tiny import (
     BOB,
     CIRCUITS,
     EVE,
+    SQUARINGS,
+    TINY,
     advanced,
     first_round,
     second_round,
+    squared,
 )
 from tests.sizes import sized
 
@@ -44,6 +48,17 @@ def with_point(points, group, place, point=None):
 def with_key(**changed):
     ceremony = second_round()
     return replace(ceremony, keys=(*ceremony.keys[:-1], replace(ceremony.keys[-1], **changed)))
+
+
+@pytest.mark.long
+def test_the_keys_prove_each_statement_and_bear_the_hash_of_the_ceremony():
+    keys = second_round().result(CIRCUITS)
+    assert keys.verifying.ceremony == second_round().standing().second.running
+    for statement, times in zip(TINY, SQUARINGS, strict=True):
+        claim = [squared(5, times) % ORDER]
+        proof, key = keys.prove(statement, claim, 5), getattr(keys.verifying, statement.name)
+        assert groth16.verify(key, proof, claim)
+        assert not groth16.verify(key, proof, [claim[0] + 1])
 
 
 @pytest.mark.long
@@ -189,7 +204,6 @@ def test_two_wrong_powers_do_not_cancel():
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("name", sized(["b", "quotient"], ["a", "b", "private", "quotient"]))
-@pytest.mark.essential
 def test_each_series_of_a_key_is_checked_from_end_to_end(name):
     points, group = getattr(second_round().keys[-1], name), G2 if name == "b" else G1
     wrong = [with_point(points, group, place, group.generator) for place in (0, -1)]

@@ -41,7 +41,6 @@ def test_two_steps_never_run_at_once_not_even_through_a_link(path):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_no_file_is_written_over(path):
     keys = second_round().result(CIRCUITS)
     with pytest.raises(CeremonyExists):
@@ -52,7 +51,6 @@ def test_no_file_is_written_over(path):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_keys_with_the_right_label_and_other_points_are_not_its_result(tmp_path):
     path, keys = tmp_path / "pool.keys", second_round().result(CIRCUITS)
     files.write_keys(path, keys)

@@ -13,7 +13,6 @@ from tests.sizes import sample
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_a_maker_counts_and_cancels_only_its_own_orders(bots):
     async with bots.trader() as own, bots.trader() as other, bots.open("maker", own) as bot:
         await quote(other, "0.995", "1.005")
@@ -32,7 +31,6 @@ async def test_a_maker_counts_and_cancels_only_its_own_orders(bots):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_a_trend_follower_buys_up_to_its_limit_and_sells_that_again(bots):
     async with bots.trader() as own, bots.trader() as other:
         for bid, ask, rounds in ("0.999", "1", 1), ("1.01", "1.011", 3), ("0.95", "0.951", 3):

@@ -20,6 +20,8 @@ from outcry.routing.faults import LimitExceeded, SwapsPaused, TradePending
 from outcry.routing.safe import InvalidProposal, NotSafeOwner, SafeProposal, SafeUnusable
 from outcry.routing.settings import SafeSettings, SwapLimits
 from tests.conftest import EXTRAS
+from tests.providers import provider
+from tests.routing.endpoints import Scripted
 
 pytestmark = pytest.mark.extras("anvil", "venues")
 
@@ -182,6 +184,22 @@ async def test_a_restart_between_signing_and_sending_trades_once(treasury, monke
         patch.setattr(Outbox, "offer", lose)
         await treasury.run("it was lost")
     treasury.check_traded_once(await treasury.run())
+
+
+async def test_approvals_outlast_a_revert_until_the_price_returns(treasury, world):
+    def move_first(_, forward):
+        if len(builder.sent) == 1:
+            world.move_price("ETH", 5)
+        forward()
+
+    with provider(world.url, builder := Scripted(move_first)) as url:
+        treasury.changes["private_endpoints"] = (url,)
+        await treasury.propose(Intent(5_000, "USD", "ETH", protection="enhanced"))
+        treasury.sign(BOB)
+        await treasury.run("would revert now")
+        world.move_price("ETH", -5)
+        treasury.check_traded_once(await treasury.run())
+    assert len(builder.sent) == 2
 
 
 async def test_a_pause_holds_an_approved_swap_back_until_it_expires(treasury, world):

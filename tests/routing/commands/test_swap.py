@@ -10,6 +10,7 @@ from outcry.cli.routing.intents import IntentOptions
 from outcry.routing import Intent
 from outcry.routing.chain import to_hex
 from outcry.routing.contracts.deployment import DEPLOYER
+from tests.routing.real import RealVenues
 from tests.routing.world import FUNDS
 
 on_anvil = pytest.mark.extras("anvil")
@@ -25,7 +26,6 @@ def units(world, money):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_a_swap_without_a_network_reports_how_balances_have_changed(commands_in, embedded_world):
     world, swap = embedded_world, commands_in(embedded_world)("swap 100 USD ETH --yes --json")
     assert (swap["state"], swap["give"]) == ("filled", {"amount": "100", "token": "USD"})
@@ -97,6 +97,14 @@ def test_an_interrupted_command_can_be_repeated_and_trades_once(run, interrupted
 
 
 @on_anvil
+def test_one_id_trades_once(run, world):
+    first, second = (run("swap 100 USD ETH --yes --id rent --json") for _ in range(2))
+    assert first == second == run("swap status rent --json")
+    assert "other terms" in run("swap 5 USD ETH --yes --id rent", 2)
+    assert gained(world, "USD") == -world.units(100, "USD")
+
+
+@on_anvil
 def test_a_stop_counts_what_was_sent_and_ends_the_rest(run, interrupted):
     interrupted(TWAP)
     [swap] = run("swap stop --json")["swaps"]
@@ -131,6 +139,25 @@ def test_missing_contracts_are_deployed_once(run, world):
         world.rpc("anvil_setCode", to_hex(address), "0x")
     world.mine()
     assert "no deterministic deployment proxy" in run("swap deploy --yes", 1)
+
+
+@pytest.mark.extras("anvil", "venues")
+def test_uniswap_v4_trades_the_coin_once_the_new_aggregator_is_deployed(run, world):
+    real = RealVenues(world)
+    pool = real.managed(500, [1_000], GAS=100, USD=300_000)
+    with world.file.open("a") as file:
+        file.write("[[venues]]\n")
+        for name in "name", "kind", "factory", "code_hash":
+            file.write(f'{name} = "{getattr(real.venues[0], name)}"\n')
+    world.downgrade_aggregator()
+    assert "until you run outcry swap deploy" in run("quote 1 GAS USD")
+    assert "E048" in run("swap 1 GAS USD --venue uniswap-v4 --yes", 1)
+    run("swap deploy --yes")
+    for order in "1 GAS USD", "1 USD GAS --exact-output":
+        quote = run(f"quote {order} --venue uniswap-v4 --json")
+        assert [hop["pool"] for hop in quote["route"]] == [to_hex(pool)]
+        swap = run(f"swap {order} --venue uniswap-v4 --yes --json")
+        assert (swap["give"], swap["get"]) == (quote["give"], quote["get"])
 
 
 @on_anvil

@@ -88,3 +88,13 @@ async def test_the_circuit_breaker_pauses_after_three_reverted_transactions(worl
             await scene.swap(routing, intent(venues=("alpha",)), watch=lambda s: codes.add(s.code))
     assert (len(endpoint.sent), scene.trades()) == (3, [])
     assert faults.TradeFailed.code in codes
+
+
+@pytest.mark.long
+async def test_the_amount_that_a_refused_quote_names_is_quoted_with_a_warning(scene):
+    async with scene.routing() as routing:
+        with pytest.raises(faults.NoLiquidity, match="; try ") as refused:
+            await routing.quote(intent(10**9, exact_output=True))
+        amount = refused.value.told()[1].split()[1]
+        check = await routing.check_price(await routing.quote(intent(amount, exact_output=True)))
+    assert (check.is_bad, check.has_index) == (True, False)

@@ -123,7 +123,6 @@ async def signed_but_unsent(start):
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("is_exact_output", [False, True])
-@pytest.mark.essential
 async def test_a_fill_is_its_quote_and_the_change_of_balances(start, is_exact_output):
     async with start() as program:
         for symbols in ("XOM", "USD"), ("USD", "ETH"), ("ETH", "XOM"):
@@ -324,6 +323,26 @@ async def test_a_part_that_cannot_trade_leaves_no_envelope(node, tmp_path, amoun
         with pytest.raises(fault):
             await program.executor.trade(context)
     assert not program.executor.has_signed(context.part)
+
+
+@pytest.mark.long
+@pytest.mark.outcry(vault=True)
+@pytest.mark.parametrize("exact_output", [False, True])
+async def test_a_swap_trades_on_the_chain_and_on_outcry(node_world, exact_output):
+    node, alice = node_world.node, node_world.alice
+    node.deposit(alice.account, XOM=3_000)
+    async with (
+        Trader.connect(node.url, node.wallet(USD=9_000)) as maker,
+        Trader.connect(node.url, alice) as trader,
+        node_world.routing(trader=trader) as routing,
+    ):
+        for one in maker, trader:
+            await one.confirm(await one.authorize())
+        await maker.confirm(await maker.buy("XOM-USD", 5_000, 1))
+        quote = await routing.quote(Intent("5000.001", "XOM", "USD", exact_output=exact_output))
+        swap = await routing.swap(quote)
+    assert [fill.place for fill in swap.fills] == ["outcry", "chain"]
+    assert (swap.state, swap.left, swap.shortfall_ppm) == ("filled", 0, 0)
 
 
 async def test_a_swap_is_compared_with_the_index_of_its_contract_not_of_its_symbol(node, tmp_path):

@@ -65,7 +65,6 @@ def slow_search(paths, sell, amount, gas_price):
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("gas_factor", [0, 1])
-@pytest.mark.essential
 def test_a_route_is_within_a_basis_point_of_a_slow_search(gas_factor):
     for seed in range(sized(6, 300)):
         market = SwapMarket(seed, pools=30, tokens=3)

@@ -40,6 +40,25 @@ async def check_exact(view, count):
     return pools
 
 
+def one_of_each(real):
+    return [
+        real.pair(**DOLLARS),
+        real.concentrated(500, [10, 30, 50, 70, 90, 9_000], USD=20_000, DAI=20_000),
+        real.weighted([60, 40], USD=1_500_000, DAI=1_000_000),
+        real.stable(200, **DOLLARS),
+    ]
+
+
+def one_of_all_venues(real):
+    widths, amounts = [10, 30, 50, 70, 90, 9_000], {"USD": 20_000, "DAI": 20_000}
+    return [
+        *one_of_each(real),
+        real.managed(500, widths, **amounts),
+        real.concentrated(500, widths, "pancakeswap-v3", **amounts),
+        real.pair("sushiswap-v2", **DOLLARS),
+    ]
+
+
 async def test_v3_is_exact_over_ticks_words_and_gaps(real):
     for fee in uniswap_v3.SPACINGS:
         pool = real.concentrated(fee, [0, 70, 600], ETH=100, USD=300_000)
@@ -168,6 +187,22 @@ async def test_dust_pools_do_not_crowd_out_a_deep_one(real, monkeypatch):
     pools = [real.stable(200, USD=amount, DAI=amount) for amount in (1, 1_000, 2)]
     async with real.opened(*DOLLARS) as view:
         assert [pool.address for pool in await view.pools()] == [pools[1]]
+
+
+async def test_volume_counts_both_directions_after_a_time(real):
+    world, addresses = real.world, one_of_all_venues(real)
+    for pool in addresses:
+        real.trade(pool, 999, "USD", "DAI")
+    since_s = world.time_s()
+    world.advance(10)
+    async with real.opened(*DOLLARS) as view:
+        for venue, pool in zip(view.venues, await view.pools(), strict=True):
+            real.trade(pool.address, 100, "USD", "DAI")
+            bought, _ = real.trade(pool.address, 30, "DAI", "USD")
+            found = await venue.volume(
+                [pool], world.tokens["USD"], since_s, await view.chain.head()
+            )
+            assert found == 100 * 10**6 + bought
 
 
 async def test_the_gas_estimate_also_holds_for_a_pool_of_the_coin(real):

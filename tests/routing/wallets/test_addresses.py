@@ -56,6 +56,17 @@ async def test_each_strategy_keeps_its_own_address(world):
 
 
 @on_anvil
+async def test_each_day_has_another_address(world):
+    world.advance(86_400 - world.time_s() % 86_400 + 60)
+    async with world.routing(wallets=WalletSettings(addresses=2, rotation="day")) as routing:
+        funded(world, routing, 100, 100)
+        today = await payer_of(routing, "a")
+        assert await payer_of(routing, "b") == today
+        world.advance(86_400)
+        assert await payer_of(routing, "a") != today
+
+
+@on_anvil
 async def test_the_commands_that_a_refusal_names_make_the_swap_possible(world):
     intent = Intent(100, "USD", "ETH", protection="enhanced", strategy="twap", slices=3)
     async with world.routing(wallets=WalletSettings(addresses=2)) as routing:

@@ -9,6 +9,7 @@ from coincurve import PublicKey
 from outcry.features.notes.lib.association import AssociationSet
 from outcry.primitives.evm.anchors import keccak, word
 from outcry.routing.chain import decoded
+from outcry.routing.faults import BalanceTooLow
 from outcry.routing.intent import Intent
 from outcry.routing.wallets import shielded
 from outcry.routing.wallets.faults import TransferOpen
@@ -66,6 +67,29 @@ async def test_tokens_and_gas_come_from_the_pool_and_can_be_accounted_for(world)
 
 
 @pytest.mark.usefixtures("quick_proofs")
+async def test_kills_and_a_retried_slice_fund_one_address_once(world):
+    def restore_price(swap):
+        if swap.code == "E564" and moves:
+            world.move_price("ETH", moves.pop())
+
+    with node_on(world):
+        await shield(world, world.alice, USD=1_000, GAS=1)
+        for _ in "USD", "GAS":
+            async with with_pool(world) as routing:
+                await killed_after(routing, routing.wallets.stealth.pool.notes, "withdraw")
+        async with with_pool(world) as routing:
+            await killed_after(routing, routing.wallets.stealth.pool, "_withdraw")
+        world.move_price("ETH", 2)
+        moves = [-2]
+        async with with_pool(world, retry_s=0.05) as routing:
+            swap = await routing.resume(routing.swaps()[0].id, progress=restore_price)
+            drawn = await routing.wallets.stealth.pool.withdrawals()
+    assert (swap.state, swap.attempts) == ("filled", 2)
+    assert [one.account for one in drawn] == [swap.fills[0].account] * 2
+    assert world.balance(swap.fills[0].account, "USD") == 0
+
+
+@pytest.mark.usefixtures("quick_proofs")
 async def test_the_phrase_alone_brings_back_money_that_was_under_way(world):
     with node_on(world):
         await shield(world, world.alice, USD=1_000, GAS=1)
@@ -83,6 +107,19 @@ async def test_the_phrase_alone_brings_back_money_that_was_under_way(world):
             held = {one.symbol: one.units for one in await wallets.stealth.pool.notes.balances()}
             assert held["USD"] == usd.units("999.96")  # a proof, its relayer, a payout, a shielding
             assert (await swap_now(routing, INTENT)).fills[0].account != stealth
+
+
+@pytest.mark.usefixtures("quick_proofs")
+async def test_on_a_devnet_the_next_swap_uses_what_a_stopped_one_has_drawn(world):
+    with node_on(world, takes_coin=False):
+        await shield(world, world.alice, USD=150)
+        async with with_pool(world) as routing:
+            await killed_after(routing, routing.wallets.stealth.pool.notes, "withdraw")
+        async with with_pool(world) as routing:
+            assert (await routing.stop(routing.swaps()[0].id)).state == "stopped"
+            assert (await swap_now(routing, INTENT)).state == "filled"
+            with pytest.raises(BalanceTooLow, match="outcry private shield AMOUNT USD"):
+                await swap_now(routing, INTENT)
 
 
 @pytest.mark.long

@@ -27,12 +27,6 @@ def forks(*marks):
     return [pytest.param(rules, id=f"ethereumjs-{rules}", marks=marks) for rules in names]
 
 
-def on_forks_too(*marks):
-    """Run a test with its fixture `evm` on the embedded chain, and with `marks` on both forks."""
-    chains = [pytest.param(None, id="embedded"), *forks(*marks)]
-    return pytest.mark.parametrize("evm", chains, indirect=True)
-
-
 @cache
 def _funded():
     return [checksum_address(EvmKey(dev_key(index)).address) for index in range(ACCOUNTS)]

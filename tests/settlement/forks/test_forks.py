@@ -6,17 +6,22 @@ from functools import partial
 import pytest
 from structlog.testing import capture_logs
 
+from outcry.cli.exits.exit_offer import NOTES_GAS_MAX, PAYMENT_GAS_MAX
+from outcry.cli.exits.vault import pay
 from outcry.primitives.bls import AnchorKey
 from outcry.primitives.evm.gas import EXECUTION_GAS_MAX, gas_limit
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement import Chain, Deployer, Gift, Order, Payouts, dev_key, inspect
 from outcry.settlement.faults import GasMoneyMissing, VaultTooLarge
+from outcry.settlement.pool import GRACE_S, collect_call, present_call
 from outcry.settlement.publication import PublishedWithdrawal
+from outcry.settlement.sender import Call
 from tests.providers import SEND, Manners, Told
 from tests.settlement.books import Books
 from tests.settlement.conftest import USD, Bench, evm_here
 from tests.settlement.ending import BITCOIN, COIN, DOLLAR, Ending, somebody
 from tests.settlement.forks.ethereumjs import delegated, ethereumjs, forks
+from tests.settlement.vault.test_pool_loans import LOANS
 from tests.sizes import sized
 
 SIGNERS = [(AnchorKey(bytes(32)).public, 1)]
@@ -138,3 +143,39 @@ async def test_a_payment_that_fails_only_when_it_is_mined_is_not_counted(vault, 
 
     receivers = [(somebody(), BITCOIN), (somebody(), DOLLAR)]  # the vault has no bitcoin
     assert await pay_out(vault, served(Hopeful()), receivers) == [False, True]
+
+
+async def test_every_exit_pays_a_new_holder_within_the_gas_that_an_offer_may_take(evm):
+    end = Ending(partial(Bench, evm.url), [2_005, 100, 13])
+    owner, payee, borrower, lender = (somebody() for _ in range(4))
+    accounts = [(owner, (5, 0, 6, 0)), (lender, (0, 0, 0, 60))]
+    end.commit([2_000, 100, 7, 0], accounts, loans=LOANS)
+    end.provide(BITCOIN, 3)
+    with closing(Chain([evm.url], end.bench.deployment, key=dev_key(0))) as chain:
+
+        async def send(gas_max, to, *calls):
+            done = await pay(chain, [Call(to, data) for data in calls], gas_max)
+            assert [outcome["refused"] for outcome in done.values()] == [None] * len(calls)
+
+        await chain.deposit(BITCOIN, 3, owner)
+        end.stop()
+        await chain.refund(3, owner, BITCOIN, 3)
+        assert end.units(end.me, BITCOIN) == 3
+
+        await send(PAYMENT_GAS_MAX, end.vault, end.exit(0, DOLLAR), end.exit(0, COIN))
+        assert (end.units(owner, DOLLAR), end.units(owner, COIN)) == (5, 6)
+
+        notes = end.take(DOLLAR, 5, payee, fee=1), end.take(COIN, 7, payee)
+        await send(NOTES_GAS_MAX, end.pool.address, end.opening(), *notes)
+        assert (end.units(payee, DOLLAR), end.units(payee, COIN)) == (4, 7)
+
+        end.provide(DOLLAR, 110)
+        repaid, unpaid = (end.position([10, 0, 0, 0], 100) for _ in range(2))
+        await send(NOTES_GAS_MAX, end.pool.address, end.unlock(repaid, 0, borrower))
+        assert end.units(borrower, BITCOIN) == 10
+
+        end.bench.advance(GRACE_S)
+        await send(None, end.pool.address, end.settle(unpaid))
+        parts = (collect_call(lender, token) for token in (DOLLAR, BITCOIN))
+        await send(PAYMENT_GAS_MAX, end.pool.address, present_call(end.balances, 1), *parts)
+        assert min(end.units(lender, DOLLAR), end.units(lender, BITCOIN)) > 0

@@ -56,7 +56,6 @@ def calls(books):
     return [data for *_, data in books.payments()]
 
 
-@pytest.mark.essential
 def test_a_table_replaces_all_earlier_logs(shared, served, tmp_path):
     url, wanted = served(Pruned(shared.table.block)), shared.payments()
     (tmp_path / TABLE_FILE).write_bytes(shared.table.encode())

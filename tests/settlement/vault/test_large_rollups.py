@@ -10,6 +10,7 @@ from outcry.primitives import bls
 from outcry.primitives.evm import anchors
 from outcry.settlement import Chain, dev_key
 from outcry.settlement.access.rollup_calls import PARTS_IN_FLIGHT_ITEMS_MAX
+from outcry.settlement.faults import TransactionUnmined
 from tests.providers import Told
 from tests.settlement.manners import Congested
 
@@ -64,6 +65,13 @@ async def post(chain, bench, parts=PARTS):
     assert bench.ask("last_rollup")[0] == statement.number
 
 
+async def post_in_vain(chain, bench):
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(sending, "RECEIPT_DEADLINE_S", 0)
+        with pytest.raises(TransactionUnmined):
+            await post(chain, bench)
+
+
 async def test_thirty_parts_wait_for_three_blocks(bench, open_chain):
     parts = [b"part %d" % place for place in range(30)]
     parts[7] = b"\xff" * anchors.PART_BYTES_MAX
@@ -84,3 +92,9 @@ async def test_the_fees_of_all_stuck_parts_are_raised(bench, open_chain, monkeyp
     pool.may_mine = lambda: chain.statistics().replaced >= 4
     await post(chain, bench)
     assert pool.blocks == [4, 1]
+
+
+async def test_a_restart_repeats_only_one_of_the_pending_parts(bench, open_chain):
+    await post_in_vain(open_chain(pool := Mempool()), bench)
+    await post(open_chain(pool), bench)
+    assert pool.blocks == [5, 1]

@@ -121,7 +121,6 @@ def test_a_debt_in_the_coin_comes_with_the_call_and_other_loans_open_nothing(mak
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_a_pledge_is_paid_once_and_only_for_the_whole_debt_rounded_up(end):
     owner = somebody()
     call = end.unlock(end.position([5, 0, 0, 0], 101), 0, owner)
@@ -145,7 +144,6 @@ def test_a_position_without_debt_costs_nothing_and_cannot_be_settled(end):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_an_opening_for_any_other_input_is_refused(end):
     position = end.position([1, 2, 3, 4], 5)
     owned = end.owned(position, ALICE)

@@ -24,7 +24,6 @@ def end(make_bench):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_the_pool_opens_once_after_the_end_and_with_the_last_annex_only(make_bench):
     end = Ending(make_bench, [100])
     earlier = end.commit([70, 0, 0]).opening()

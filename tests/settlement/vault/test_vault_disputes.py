@@ -51,7 +51,6 @@ def steal(bench):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_what_thieves_signed_is_undone_and_everybody_has_his_money(bench):
     books = Books(bench)
     books.commit({0: (ALICE, (100, 0))})
@@ -120,7 +119,6 @@ def test_a_dispute_needs_two_signed_contents_in_time(bench):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_without_a_window_it_pays_at_once_and_nothing_can_be_disputed(make_bench):
     bench = make_bench()
     bench.fund()

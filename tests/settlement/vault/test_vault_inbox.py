@@ -79,7 +79,6 @@ def test_a_request_is_of_its_sender_and_remembers_when(bench):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_nobody_asks_for_whoever_calls_him(bench, odd_contract):
     """A contract that somebody uses for other things speaks for itself alone."""
     caller = bench.create(odd_contract("Caller"))
@@ -128,7 +127,6 @@ def permit(bench, units, nonce=0, expires=2**40):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_a_signature_replaces_an_approval(make_bench):
     bench = make_bench()
     bench.send("mint", checksum_address(bench.sender.address), 10**9, contract=bench.tokens[0])

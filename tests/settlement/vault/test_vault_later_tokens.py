@@ -63,7 +63,6 @@ def test_the_last_token_is_deposited_and_leaves_by_every_way(make_bench):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_only_what_the_last_rollup_block_names_is_registered_and_no_token_is_replaced(make_bench):
     end = Ending(make_bench, [])
     ids = 3, 3, 2, LAST + 1
@@ -79,7 +78,6 @@ def test_only_what_the_last_rollup_block_names_is_registered_and_no_token_is_rep
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("is_stolen", [False, True])
-@pytest.mark.essential
 @only_second_vault
 def test_a_token_counts_only_when_the_rollup_block_that_named_it_is_final(make_bench, is_stolen):
     end = Ending(make_bench, [], window_s=WINDOW_S)

@@ -71,7 +71,6 @@ def eventual_answers(index):
     return wait_until(attempt)
 
 
-@pytest.mark.essential
 def test_any_text_and_the_largest_sums_give_the_answers_of_sqlite(node, url):
     both = node("file", None), node("server", url)
     for height, text in enumerate(["\0", "\1\2\0\1\3", "NULL", "\\\"{,}'$1?", "", " é😀\n"], 1):
@@ -86,7 +85,6 @@ def test_any_text_and_the_largest_sums_give_the_answers_of_sqlite(node, url):
         assert answers(both[0]) == answers(both[1])
 
 
-@pytest.mark.essential
 def test_an_interrupted_copy_of_the_sqlite_history_continues(node, url, monkeypatch):
     monkeypatch.setattr(_copying, "PAGE_ROWS", 2)
     with node("node", None, range(1, 5)) as index:
@@ -101,7 +99,6 @@ def test_an_interrupted_copy_of_the_sqlite_history_continues(node, url, monkeypa
     assert answers(node("node", url, [6])) == answers(node("file", None, range(1, 7)))
 
 
-@pytest.mark.essential
 def test_blocks_are_recorded_and_kept_until_the_server_is_back(node, url, postgresql):
     index = node("node", url, [1, 2])
     answers(index)

@@ -116,7 +116,6 @@ def test_searches_agree_with_a_scan_and_pruning_leaves_no_entry_behind(seed):
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(sized(1, 4)))
-@pytest.mark.essential
 def test_power_cuts_in_segments_merges_and_pruning_lose_nothing(seed):
     random = Random(seed)
     disk, chain, told = Disk(random), list(islice(records(random), 60)), 0

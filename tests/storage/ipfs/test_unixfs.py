@@ -86,7 +86,6 @@ def test_a_pipe_that_gives_little_at_a_time_gives_the_same_cid():
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_memory_holds_a_few_chunks_whatever_the_size(tmp_path):
     class Nowhere:
         def put_many(self, blocks):

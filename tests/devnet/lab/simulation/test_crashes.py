@@ -6,12 +6,19 @@ from statistics import mean
 import pytest
 
 from outcry.devnet.lab.simulation.crashes import run_crash_points
+from outcry.devnet.lab.simulation.full.files import open_journal
 from tests.devnet.lab.simulation.time_to_search import turns
 from tests.sizes import sized
 
 pytestmark = pytest.mark.long
 
 POINTS = sized(40, 100)  # in each turn of the search
+
+
+def on_a_lying_disk(disk, owner, network, watch):
+    journal = open_journal(disk, owner, network, watch)
+    disk.ignores_syncs = True
+    return journal
 
 
 def test_crashes_anywhere_never_make_a_validator_contradict_itself():
@@ -24,6 +31,11 @@ def test_crashes_anywhere_never_make_a_validator_contradict_itself():
     assert mean(report.torn for report in reports) > POINTS // 10
     assert any(report.lost for report in reports)
     assert mean(report.heights for report in reports) > POINTS // 10, "the network goes on"
+
+
+def test_a_disk_that_ignores_syncs_is_caught():
+    report = run_crash_points(seed=1, count=40, journal=on_a_lying_disk)
+    assert any("signed two" in sentence for sentence in report.contradictions)
 
 
 def test_the_same_seed_finds_the_same_and_progress_is_told():

@@ -176,7 +176,6 @@ def test_a_scheduler_that_does_not_answer_is_refused_in_time(
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("address", ["", "nonsense://x", "tcp://", "no such name"])
-@pytest.mark.essential
 def test_what_is_no_address_is_refused(address: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("outcry.devnet.lab.simulation.dask_cluster.CONNECT_TIMEOUT_S", 1)
     with pytest.raises(DaskUnreachable):

@@ -102,7 +102,6 @@ def simulate(*arguments: str) -> Any:
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_the_command_prints_a_table_and_writes_json(tmp_path: Path) -> None:
     path = tmp_path / "out.json"
     result = simulate("--seeds", "0:3", "--validators", "4", "--json", str(path))

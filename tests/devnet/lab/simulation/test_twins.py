@@ -263,3 +263,15 @@ def test_the_command_plays_one_scenario_step_by_step():
     assert result.exit_code == 0, result.output
     assert "round 1:" in result.output
     assert "commits heights" in result.output
+
+
+@pytest.mark.process
+def test_workers_find_what_one_process_finds(monkeypatch):
+    monkeypatch.setattr(search, "CHUNK_SCENARIOS", sized(10, search.CHUNK_SCENARIOS))
+    plan = search.Plan(4, scenarios=search.CHUNK_SCENARIOS + 10, seed=9)
+    one, two = search.sweep(plan), search.sweep(plan, workers=2)
+    assert (one.events, one.commits, one.with_evidence) == (
+        two.events,
+        two.commits,
+        two.with_evidence,
+    )

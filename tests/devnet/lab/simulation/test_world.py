@@ -132,7 +132,6 @@ def test_a_slow_disk_holds_a_nodes_words_back() -> None:
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("jump_ms", [-1_500, 1_500])
-@pytest.mark.essential
 def test_a_clock_that_jumps_harms_nobody(jump_ms: int) -> None:
     world = World(calm(4, Disturbance("clock-jump", 500, 600, (1,), jump_ms)))
     assert world.run().violation is None
@@ -157,7 +156,6 @@ def test_a_receipt_comes_only_after_the_flush() -> None:
 
 
 @pytest.mark.long
-@pytest.mark.essential
 def test_who_was_away_catches_up_without_a_pause_for_every_batch() -> None:
     """Batches hold envelopes that it never saw, so it asks for those of each."""
     world = World(calm(4, Disturbance("crash", 200, 3_000, (3,), 1, "now"), heal_ms=3_000))

@@ -12,6 +12,20 @@ from tests.features.amm.traders import convert, free, provide
 ADD = "liquidity add XOM-USD 0.9 1.1 --amount 100 XOM --amount 100 USD"
 
 
+def test_a_provider_adds_lists_and_removes_while_somebody_converts(run):
+    added = run(ADD)
+    assert (
+        added.index("0.90069 to 1.0979")
+        < added.index("set by you")
+        < added.index("position 1 is open")
+    )
+    converted = run("convert 10 USD XOM")
+    assert converted.index("USD > XOM") < converted.index("impact") < converted.index("executed")
+    assert "against holding" in run("liquidity list")
+    assert "removed position 1, got " in run("liquidity remove XOM-USD all")
+    assert "E676" in run("liquidity remove XOM-USD all", code=1)
+
+
 @pytest.mark.long
 def test_a_payment_goes_through_two_markets_and_arrives_exactly(run, connect):
     payee = connect(XOM=1)

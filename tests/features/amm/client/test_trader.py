@@ -36,6 +36,15 @@ def test_one_token_goes_into_a_position_nearly_whole(connect, token, low, high):
 
 
 @pytest.mark.long
+def test_a_pool_that_the_book_has_left_behind_takes_a_position_at_the_book_s_price(connect):
+    trader, other = connect(), connect()
+    provide(trader, deposit={"XOM": 100, "USD": 100})
+    other.confirm(other.buy(MARKET, 500, "1.99"))
+    other.confirm(other.sell(MARKET, 500, "2.01"))
+    assert provide(trader, "1.8", "2.2", fair_price=2).in_range
+
+
+@pytest.mark.long
 def test_what_cannot_work_is_refused_before_it_is_sent(connect):
     trader, both = connect(XOM=10_000, USD=10_000), {"XOM": 100, "USD": 100}
     pools = trader.liquidity

@@ -2,6 +2,7 @@
 
 import io
 import os
+import shutil
 import signal
 import sys
 from functools import partial
@@ -116,6 +117,22 @@ def test_a_recovered_wallet_is_warned_and_resumes(desk, monkeypatch):
     assert "add its chain and asset to chains.toml" in desk("crosschain resume", 1).err
     assert "100 USDC have arrived" in desk("crosschain resume --chains ../chains.toml").out
     assert desk("order list").err == ""
+
+
+def test_commands_warn_once_of_another_machines_lock_and_call_it_no_order(desk):
+    desk.opened("withdrawal")
+    shutil.rmtree(JOURNAL)
+    for line in "wallet authorize", "account list", "account name", "credential claims":
+        assert desk(line).err.count("has an open lock of 100 USD: in 1") == 1
+    warning, remark = desk("account --json")["remarks"]
+    assert warning.endswith("outcry crosschain resume")
+    assert remark.startswith("100 USD are reserved in cross-chain locks")
+    assert desk("risk --json")["in_orders"] == "0"
+    assert "order list" not in desk("account transfer all USD --to 1").out
+    done = desk("account transfer all XOM --to 1 --wallet solver.json")
+    assert "2000 XOM are reserved in solver bonds" in done.out
+    assert "order list" not in done.out
+    assert "outcry solver run" in done.err
 
 
 def test_the_doctor_reads_the_listed_chains(solana, tmp_path, monkeypatch):

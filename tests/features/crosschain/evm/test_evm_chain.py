@@ -3,7 +3,7 @@
 import pytest
 
 from outcry.client import Wallet
-from outcry.client.faults import InvalidKey, Reverted
+from outcry.client.faults import ChainRefused, InvalidKey, Reverted
 from outcry.features.crosschain.client.chains import endpoints as chain_endpoints
 from outcry.features.crosschain.client.chains import faults
 from outcry.features.crosschain.client.chains.base import ChainAsset
@@ -22,7 +22,6 @@ HUGE = hex(10**30)
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_a_token_is_paid_once_and_swept_with_its_stipend(scene):
     async with scene.open() as chain:
         cost = await chain.transfer_cost(scene.token)
@@ -122,6 +121,24 @@ async def test_a_taken_nonce_is_given_up_only_when_that_is_final(scene):
 
 
 @long
+async def test_no_stipend_is_sent_for_a_payment_that_cannot_succeed(scene):
+    with pytest.raises(faults.ChainFundsShort, match=r"0\.001 USDC on side, and needs 0\.002"):
+        await scene.pay(2_000)
+    with pytest.raises(faults.ChainFundsShort, match="has 1 ETH"):
+        await scene.pay(gas=10**18)
+    scene.issue(frozen=scene.wallet.account)
+    with pytest.raises(Reverted, match="frozen"):
+        await scene.pay()
+    scene.token = scene.contract("604436106006025f5260205ff3")  # false to a transfer, otherwise 6
+    with pytest.raises(Reverted, match="false"):
+        await scene.pay(1)
+    scene.both_say(eth_gasPrice=HUGE)
+    with pytest.raises(ChainRefused, match="gas costs"):
+        await scene.pay(1)
+    assert scene.signed == []
+
+
+@long
 async def test_a_frozen_payment_is_not_final_and_gets_no_gas(scene):
     scene.issue(frozen=scene.key.account)
     scene.mint(scene.joint, 100)
@@ -195,6 +212,18 @@ async def test_one_endpoint_can_neither_end_a_sweep_nor_choose_a_nonce(scene, mo
     scene.endpoints[0].lies = {"eth_getTransactionCount": "0x9"}
     with pytest.raises(faults.EndpointsDisagree):
         await scene.pay(asset="")
+
+
+@long
+async def test_a_contract_gets_the_coin_only_if_it_takes_it(scene):
+    scene.to = scene.contract("5f5ffd")  # reverts
+    await scene.pay()
+    assert (await scene.sweep(), scene.holds(scene.joint)) == (100, (0, 0))
+    scene.transact(ContractCall(scene.key.account, value=STIPEND))
+    with pytest.raises(Reverted):
+        await scene.sweep("")
+    scene.to = scene.contract("345f55")  # stores the value
+    assert await scene.sweep("") == scene.holds(scene.to)[1] > 0
 
 
 @long

@@ -1,5 +1,6 @@
 """The routes about solvers and locks, as the SDK reads them."""
 
+import httpx
 import pytest
 import trio
 from msgspec.structs import replace
@@ -8,10 +9,12 @@ from outcry.client import Viewer
 from outcry.client.faults import NodeMisbehaved, RefusedByNode
 from outcry.client.transport.http import Nodes
 from outcry.features.crosschain.rules.locks import CLOSED_KEPT_MS
+from outcry.features.crosschain.service.routes import ROUTES
 from outcry.features.crosschain.types import queries
 from outcry.node.node import Node
 from outcry.primitives import codec
 from tests.features.crosschain.service.sides import ManualSwap
+from tests.node.api.api_promise import breaches
 from tests.sizes import sized
 
 
@@ -86,3 +89,17 @@ async def test_the_index_keeps_the_share_of_a_lock_that_the_state_forgot(node, s
     kept = (await swaps.lock(swap.id)).lock
     assert (kept.share, kept.is_closed) == (swap.traders.take().share, True)
     assert [one.lock for one in await swaps.lock_history(swap.terms.trader)] == [kept]
+
+
+async def test_answers_have_the_declared_shapes(node, solver, swaps):
+    swap = await ManualSwap(solver).open()
+    await swaps.relay(ManualSwap(solver).request)
+    names = {"address": "0x" + solver.address.hex(), "lock": "0x" + swap.id.hex()}
+    async with httpx.AsyncClient(base_url=node.url, trust_env=False) as client:
+        document = (await client.get("/v1/openapi.json")).json()
+        for path in [route.path for route in ROUTES if route.method == "GET"]:
+            answer = (await client.get(path.format(**names))).json()
+            [declared] = document["paths"][path]["get"]["responses"]["200"]["content"].values()
+            assert [] not in answer.values()
+            assert not [*breaches(declared["schema"], answer, document["components"]["schemas"])]
+        assert "outcry_crosschain_relayed_total 1.0" in (await client.get("/metrics")).text

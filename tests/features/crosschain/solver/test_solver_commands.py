@@ -1,6 +1,8 @@
 """`outcry solver` and `outcry crosschain watch`."""
 
 import json
+import subprocess
+import sys
 from contextlib import AsyncExitStack
 
 import pytest
@@ -43,6 +45,12 @@ def terms(outcry, wallet, node, base, tmp_path):
     return trio.run(begin)
 
 
+@pytest.mark.usefixtures("wallet")
+def test_without_a_bond_it_names_the_next_step(outcry):
+    assert "outcry solver bond 1000" in outcry("solver", "run").err
+    assert "E037" in outcry("solver", "bond", "999").err
+
+
 @pytest.mark.usefixtures("terms")
 def test_the_status_has_bond_stock_and_open_swaps(outcry):
     found = json.loads(outcry("solver", "status", "--json").out)
@@ -57,3 +65,18 @@ def test_an_address_is_watched_without_its_key(outcry, terms, node):
     node.advance(420, step=60)
     assert "without paying" in json.loads(outcry(*watch, "--wallet", "none", "--json").out)["text"]
     assert outcry(*watch, "--message").code == 0
+
+
+@pytest.mark.long
+@pytest.mark.process
+@pytest.mark.usefixtures("terms")
+def test_on_sigterm_it_withdraws_its_quotes_and_says_what_is_open():
+    command = [sys.executable, "-m", "outcry.cli.main", "solver", "run", "--json"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE) as process:
+        try:
+            assert any(json.loads(line)["event"] == "quotes" for line in process.stdout)
+        finally:
+            process.terminate()
+        *_, last = map(json.loads, process.stdout)
+    assert "are withdrawn" in last["text"]
+    assert len(last["open"]) == 1

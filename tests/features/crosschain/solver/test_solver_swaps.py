@@ -6,11 +6,13 @@ import pytest
 import trio
 from msgspec.structs import replace
 
-from outcry.client import Wallet
+from outcry.client import Trader, Wallet
 from outcry.client.background import beside
 from outcry.features.crosschain.client.solver import SolverPair
-from outcry.features.crosschain.client.solver.faults import SolverRunning
+from outcry.features.crosschain.client.solver.faults import PairUnpriced, SolverRunning
 from outcry.features.crosschain.client.solver.hedging import Hedge
+from outcry.features.crosschain.client.solver.quoting import Quoter
+from outcry.features.crosschain.lib.shares import KeyShare
 from tests.features.crosschain.solver.scene import USD, Scene, finish
 from tests.sizes import sized
 from tests.waiting import until
@@ -61,6 +63,28 @@ async def test_requests_at_once_do_not_get_the_same_stock(scene, trader):
             nursery.start_soon(scene.answer, trader.wallet, "withdrawal", 300)
     assert [one.figures["reason"] for one in scene.said("refused")] == ["stock"]
     assert (await solver.publish()).quotes[1].units_max == pytest.approx(200 * USD, rel=0.01)
+
+
+@pytest.mark.long
+async def test_open_swaps_are_limited_by_trader_and_in_all(scene, trader):
+    await scene.start(trader_swaps_max=1, open_usd_max=500)
+    other = scene.node.wallet(USD=500)
+    assert [await scene.answer(trader.wallet) for _ in range(2)] == ["opened", "limit"]
+    assert [await scene.answer(other, amount=usd) for usd in (200, 100)] == ["limit", "opened"]
+
+
+async def test_new_traders_who_abandon_swaps_do_not_shut_out_a_returning_one(scene, trader):
+    solver = await scene.start(abandoned_usd_per_day=0.1)
+    await finish(*await scene.begin(trader))
+    await solver.settle()
+    async with Trader.connect(scene.node.url, scene.node.wallet(USD=100)) as stranger:
+        leaving, own = await scene.begin(stranger)
+        leaving.back_out()
+        await finish(leaving, own)
+    await solver.settle()
+    assert (await scene.start(abandoned_usd_per_day=0.1)).ledger.totals()[:2] == (1, 1)
+    assert await scene.answer(scene.node.wallet(USD=100)) == "limit"
+    assert await scene.answer(trader.wallet) == "opened"
 
 
 async def test_with_the_phrase_alone_it_finishes_a_swap_while_another_chain_fails(scene, trader):
@@ -136,3 +160,39 @@ async def test_a_hedge_without_a_known_outcome_is_not_repeated(hedged, trader, m
     await (await hedged.start()).settle()
     assert await hedged.account.fills("XOM-USD") == []
     assert hedged.solver.ledger.totals().unhedged == len(hedged.said("unhedged")) == 1
+
+
+@pytest.mark.long
+async def test_a_deposit_that_was_taken_unpaid_is_not_hedged(hedged, trader):
+    solver = await hedged.start(turn_ms=60_000)
+    hedged.fund(trader.wallet)
+    depositor, _ = await hedged.begin(trader, "deposit")
+    hedged.node.advance(90, step=30)
+    take = KeyShare(trader.network, trader.wallet.evm, depositor.terms).take()
+    await trader.confirm(await trader.batch([take]))
+    await solver.settle()
+    assert (len(hedged.said("missed")), await hedged.account.fills("XOM-USD")) == (1, [])
+
+
+@pytest.mark.long
+async def test_a_quote_does_not_hold_after_the_market_has_moved(hedged, trader):
+    await trader.confirm(await trader.cancel_all())
+    with pytest.raises(PairUnpriced):
+        await Quoter(hedged.account, hedged.solver.settings).read(hedged.solver.pairs[0])
+    await trader.confirm(await trader.buy("XOM-USD", 1_000, "2.04"))
+    await trader.confirm(await trader.sell("XOM-USD", 1_000, "2.06"))
+    assert await hedged.answer(trader.wallet) == "price"
+    assert "has moved" in hedged.said("refused")[0].text
+
+
+async def test_a_trader_is_reminded_when_late_and_before_the_turn_ends(scene, trader, tmp_path):
+    solver, counts = await scene.start(turn_ms=200_000), []
+    await scene.begin(trader)
+    for seconds in 60, 360, 60, 300:
+        scene.node.advance(seconds, step=60)
+        await solver.remind()
+        counts.append(len(scene.said("reminded")))
+    assert counts == [0, 1, 1, 2], scene.said("error")
+    async with trader.private(tmp_path / "trader.private") as private:
+        messages = await private.history(f"@0x{scene.account.address.hex()}")
+    assert ["outcry crosschain resume" in one.body.text for one in messages] == [True, True]

@@ -1,17 +1,34 @@
 """`trader.crosschain` against scripted solvers."""
 
+from functools import partial
+
 import pytest
 
 from outcry.client import NetworkUnnamed, Trader, Wallet, moving
-from outcry.client.faults import AmountOffGrid, OrderRejected
+from outcry.client.faults import AmountOffGrid, OrderRejected, RecordUnusable
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.crosschain.client import faults, session
 from outcry.features.crosschain.client.chains.faults import AssetNotListed, ChainFundsShort
 from outcry.features.crosschain.types.actions import SetSolverBond
 from tests.features.crosschain.trader.scene import ONE, moves
 from tests.sizes import sized
+from tests.wallet_records import damaged, full_disk
 
 long = pytest.mark.long
+
+
+@pytest.mark.long
+async def test_a_wallet_without_an_account_deposits_what_was_quoted(side_of, maker):
+    user, heard = await side_of(Wallet.create()), []
+    async with maker.answering():
+        quote = await user.swaps.quote_deposit("usdc", "100", "solana")
+        swap = await user.swaps.swap(quote, on_progress=heard.append)
+    assert [*map(str, (quote.gets, quote.cost, swap.received))] == ["99 USD", "1 USD", "99 USD"]
+    assert await user.money() == (99, 900)
+    assert (await user.client.account(user.client.address)).key(user.client.wallet.trading.public)
+    assert (heard[0].state, heard[-1]) == ("requested", swap)
+    assert str(swap) == f"deposit 0x{swap.id[:4].hex()} of 100 USDC for 99 USD: completed"
+    assert user.journal.entries() == await user.swaps.pending() == []
 
 
 @long
@@ -135,3 +152,27 @@ async def test_wrong_calls_begin_nothing(user, maker):
 async def test_a_bond_beyond_the_balance_names_what_to_deposit(maker):
     with pytest.raises(OrderRejected, match=r"wallet deposit \S+ XOM"):
         await maker.send(SetSolverBond(10**15))
+
+
+@long
+@pytest.mark.parametrize(
+    ("method", "token", "money"),
+    [("deposit", "USDC", (1_099, 900)), ("withdraw", "USD", (900, 1_099))],
+)
+async def test_an_unusable_record_stops_a_swap(user, maker, tmp_path, method, token, money):
+    def interrupt(swap):
+        # The solver may end a confirmed withdrawal before the trader looks again.
+        if swap.state == ("confirmed" if method == "deposit" else "paid"):
+            raise InterruptedError
+
+    user.client.wallet.save(tmp_path / "wallet", "secret", light=True)
+    swap, folder = partial(getattr(user.swaps, method), token, 100, "solana"), user.journal.folder
+    async with maker.answering() as asked:
+        with full_disk(folder), pytest.raises(faults.SwapJournalUnwritable):
+            await swap()
+        with pytest.raises(InterruptedError):
+            await swap(on_progress=interrupt)
+        with damaged(folder), pytest.raises(RecordUnusable, match="crosschain resume"):
+            await swap()
+        await swap()
+    assert (len(asked), await user.money()) == (1, money)

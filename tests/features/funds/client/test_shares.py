@@ -1,14 +1,17 @@
 """Providers buy and redeem shares with the SDK and with commands."""
 
+from functools import partial
 from pathlib import Path
 
 import pytest
 from msgspec.structs import replace
 
-from outcry.client import RefusedByNode, Trader
+from outcry.client import RefusedByNode, Trader, Wallet
+from outcry.client.faults import RecordUnusable
 from outcry.client.synchronous import Trader as BlockingTrader
-from outcry.features.funds.client.faults import SharesUnfit
+from outcry.features.funds.client.faults import PurchaseThroughVault, SharesUnfit
 from outcry.features.funds.lib.disclosure import TradeDisclosure
+from outcry.features.funds.types.actions import OpenFund
 from outcry.features.notes.client import keys
 from outcry.features.notes.client.keys import kept_keys
 from outcry.features.notes.client.relayers import NodeRelayer
@@ -20,8 +23,9 @@ from outcry.features.notes.lib.records import GIVEN_UP
 from outcry.features.notes.lib.texts import FUND_TRADE
 from outcry.features.notes.service.faults import ProofRefused
 from tests.client.terms.trusting import accept_any
-from tests.features.funds.local_fund import FUND
+from tests.features.funds.local_fund import FUND, resolve
 from tests.sizes import sized
+from tests.wallet_records import damaged, full_disk
 
 SIZE = 10**9  # 100 of each token
 STRANGER = b"s" * 20
@@ -59,6 +63,12 @@ def test_all_buys_the_largest_size_that_can_be_paid(run, queue):
     shares = run(f"fund buy 192 all {queue} --dry-run --json")["shares"]
     assert f"try {shares} shares" in run(f"fund buy 192 {10 * shares} {queue}", 1)
     assert 0 < run(f"fund buy 192 all USD {queue} --dry-run --json")["shares"] <= shares
+
+
+@pytest.mark.long
+def test_an_interrupted_purchase_of_all_is_made_once(notes):
+    sent = interrupt(lambda: notes.buy_shares(FUND, "all"), after=True)
+    assert notes.buy_shares(FUND, "all").shares == sent.shares == shares_of(notes)
 
 
 @pytest.mark.long
@@ -128,6 +138,17 @@ def test_an_interrupted_trade_is_made_once(notes, after):
 
 
 @pytest.mark.long
+def test_a_purchase_takes_larger_notes_only_once_its_first_attempt_is_void(alice, notes):
+    for token in ("XOM", "USD"):
+        alice.confirm(alice.notes.shield(token, 101))
+    withheld = interrupt(lambda: notes.buy_shares(FUND, SIZE), after=False)
+    notes.buy_shares(FUND, SIZE, slippage_percent=20)
+    with pytest.raises(RefusedByNode, match="already been used"):
+        alice.confirm(alice.batch([withheld]))
+    assert shares_of(notes) == SIZE
+
+
+@pytest.mark.long
 def test_a_relayer_checks_the_second_proof_and_its_fee(alice, notes, monkeypatch):
     carry, relayer = NodeRelayer.carry, bytes.fromhex(alice.notes.pool().carrier.account[2:])
     before = alice.account(relayer).balances
@@ -141,6 +162,22 @@ def test_a_relayer_checks_the_second_proof_and_its_fee(alice, notes, monkeypatch
             notes.buy_shares(FUND, SIZE)
         assert refused.value.code == code
     assert alice.account(relayer).balances == before
+
+
+@pytest.mark.long
+def test_an_own_account_brings_a_purchase_but_not_through_the_vault(run, alice, notes):
+    assert "privacy score 1:" in run(f"fund buy 192 {SIZE} --through-account --yes")
+    assert shares_of(notes) == SIZE
+    with pytest.raises(PurchaseThroughVault):
+        alice.through_vault().notes.wallet(alice.wallet).through_account().buy_shares(FUND, SIZE)
+
+
+@pytest.mark.long
+def test_a_fund_above_the_price_takes_and_pays_only_its_base_token(node, notes):
+    resolve(node, OpenFund(FUND + 1, 0, -5, STRANGER))
+    assert notes.buy_shares(FUND + 1, 250, "USD").movements[1].units == 0
+    _, base, quote = notes.redeem_shares(FUND + 1, "all").movements
+    assert (base.fee > 0, quote.units, quote.fee) == (True, 0, 0)
 
 
 @pytest.mark.long
@@ -168,3 +205,31 @@ def test_a_ticket_is_taken_once_filled_proved_and_exported(node, run, alice):
     assert alice.notes.check_origin(notes.show_origin(filled.entry, listed), listed).units == SIZE
     exported = run("export")
     assert (exported.count("fund shares bought"), exported.count("ticket fee")) == (2, 1)
+
+
+def test_less_than_the_least_purchase_is_refused_before_its_preview(run):
+    for words in ("500", "0.01 USD --level 10"):
+        assert "E674" in run(f"fund buy {FUND} {words} --dry-run", code=1)
+
+
+@pytest.mark.long
+def test_an_unusable_record_stops_a_trade_or_ticket(node, alice, notes, skip_minute, tmp_path):
+    def restarted(trade):
+        with BlockingTrader.connect(
+            node.url, Wallet.load(tmp_path / "key", "secret"), approve_terms=accept_any
+        ) as trader:
+            return trade(trader, trader.notes.wallet(trader.wallet, progress=skip_minute))
+
+    alice.wallet.save(tmp_path / "key", "secret", light=True)
+    for trade, sender in (
+        (lambda _, own: own.buy_shares(FUND, SIZE), ()),
+        (lambda _, own: own.redeem_shares(FUND, SIZE // 10, pause_s=0), ()),
+        (lambda trader, _: trader.funds.join(FUND, SIZE, 100), (Trader, "batch")),
+    ):
+        with full_disk(tmp_path / "key.under-way"), pytest.raises(RecordUnusable):
+            restarted(trade)
+        interrupt(partial(restarted, trade), *sender, after=True)
+        with damaged(tmp_path / "key.under-way"), pytest.raises(RecordUnusable):
+            restarted(trade)
+        assert restarted(trade).begun_ms
+    assert (shares_of(notes), len(alice.funds.tickets())) == (SIZE * 9 // 10, 1)

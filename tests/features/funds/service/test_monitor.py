@@ -4,12 +4,15 @@ import json
 
 import httpx
 import pytest
+import trio
 
+from outcry.features.funds.lib.score_trail import AccountOwners
 from outcry.features.funds.service import views
 from outcry.features.funds.service.history import FundHistory, FundHistoryRecord
-from outcry.features.funds.service.monitor import FundMonitor
+from outcry.features.funds.service.monitor import PROGRESS_FILE, FundMonitor
 from outcry.features.funds.types.actions import AppointTreasury, JoinQueue
 from outcry.features.funds.types.terms import BATCH_DELAY_MS
+from outcry.features.notes.service import progress
 from outcry.primitives import codec
 from outcry.primitives.notes.entries import SHIELD_BOX_BYTES, decode_entry
 from tests.features.funds.local_fund import FUND, open_fund, resolve
@@ -88,6 +91,32 @@ def test_a_history_that_is_restored_after_each_entry_counts_the_same():
 
 
 @pytest.mark.long
+def test_a_new_monitor_reads_no_entry_that_was_saved(monitors, outcry_node, connect, monkeypatch):
+    open_fund(outcry_node)
+    trader = connect()
+    trader.confirm(trader.transfer("USD", 100, 1))
+    second = trader.subaccount(1)
+    second.confirm(second.notes.shield("USD", 50))
+    httpx.get(f"{outcry_node.url}/metrics", trust_env=False)
+    [node] = (one._node for one in monitors)
+    before, after = FundMonitor(node), FundMonitor(node)
+
+    async def save():
+        with trio.fail_after(60):
+            async with trio.open_nursery() as nursery:
+                nursery.start_soon(before.run)
+                while not node.config.path(f"data/{PROGRESS_FILE}").exists():
+                    await trio.sleep(0.01)
+                nursery.cancel_scope.cancel()
+
+    monkeypatch.setattr(progress, "UNSAVED_ENTRIES_MIN", 1)
+    trio.run(save)
+    monkeypatch.setattr(after, "_unread", list)
+    trio.run(after.refresh)
+    assert after.history.subaccounts == {second.address: trader.address}
+
+
+@pytest.mark.long
 def test_alerts_come_and_go_and_need_nothing_in_memory(monitors, outcry, outcry_node, connect):
     def monitor(*words):
         done = outcry("fund", "monitor", "--node", outcry_node.url, *words)
@@ -114,3 +143,18 @@ def test_alerts_come_and_go_and_need_nothing_in_memory(monitors, outcry, outcry_
     outcry_node.advance(3_600, step=3_600)
     later = json.loads(monitor("--json"))
     assert (later["alerts"], later["queues"][0]["expired"]) == ([], 1)
+
+
+@pytest.mark.long
+def test_a_wallet_learns_whose_subaccount_has_shielded(outcry_node, connect):
+    open_fund(outcry_node)
+    trader, owners = connect(), AccountOwners()
+    second = trader.subaccount(1)
+    trader.confirm(trader.transfer("USD", 100, 1))
+    second.confirm(second.notes.shield("USD", 50))
+
+    async def query(asked, **parameters):
+        return await trio.to_thread.run_sync(lambda: trader.query(asked, **parameters))
+
+    trio.run(owners.update, query)
+    assert owners.subaccounts == {second.address: trader.address}

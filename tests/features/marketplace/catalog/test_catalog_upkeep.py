@@ -1,18 +1,46 @@
 """A catalog survives the loss of its file, and uploads stay only while they are needed."""
 
+import shutil
+
+import httpx
 import pytest
 from msgspec.structs import replace
 
+from outcry.devnet.layout import Layout
 from outcry.features.marketplace.service import service
 from outcry.features.marketplace.service.faults import CatalogDamaged
 from outcry.features.marketplace.service.store import HeadStore
 from outcry.features.marketplace.service.uploads import UNNAMED_MS_MAX
 from outcry.features.marketplace.types import actions
 from outcry.features.marketplace.types.terms import REVIEW_MS
+from outcry.testing import LocalNode, local_node
 from tests.features.marketplace.catalog.stall import bundle, open_stall, picture
 from tests.waiting import wait_until
 
 pytestmark = pytest.mark.long
+
+
+def test_an_outdated_or_damaged_file_is_brought_up_to_the_state(tmp_path, monkeypatch):
+    monkeypatch.setattr(service, "RESTART_S", 0)
+    with local_node(tmp_path / "net") as local, open_stall(local) as stall:
+        number, data = stall.publish(bundle("Old")), stall.node.config.index_path.parent
+        assert stall.find("old")
+        for name in "catalog.db", "catalog.db-wal":  # as a killed process leaves them
+            shutil.copy(data / name, tmp_path)
+        stall.publish(bundle("New"), number=number)
+    for path in tmp_path.glob("catalog.db*"):
+        shutil.copy(path, data)
+    passphrase = Layout(tmp_path / "net").passphrase.read_text()
+    for restarts in 0, 1:
+        with (
+            LocalNode(local.log.with_name("config.toml"), passphrase, vault=False) as again,
+            httpx.Client(base_url=again.url, trust_env=False, timeout=60) as http,
+        ):
+            wait_until(lambda: http.get("/v1/shop/listings?words=new").json().get("listings"))
+            metrics = http.get("/metrics").text
+        for shown in "documents 1", "uploads_held 1", f"restarts_total {restarts}":
+            assert f"outcry_catalog_{shown}.0" in metrics
+        (data / "catalog.db").write_bytes(b"damaged" * 1_000)
 
 
 def test_damage_that_a_search_meets_is_repaired(outcry_node, monkeypatch):

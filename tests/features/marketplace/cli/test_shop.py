@@ -170,6 +170,12 @@ def test_a_strangers_words_neither_steer_the_terminal_nor_forge_a_line(
 
 
 @pytest.mark.long
+def test_anybody_reads_the_discussion_of_a_listing(run, seller, buyer):
+    run(buyer, f"discuss {sell(seller)} 'With a bulb?'")
+    assert "With a bulb?" in run(seller, "discuss 1")
+
+
+@pytest.mark.long
 def test_watch_says_when_it_is_your_turn(run, seller, buyer, monkeypatch):
     changes = MarketplaceTrader._changes
 

@@ -9,7 +9,7 @@ from outcry.client import Wallet
 from outcry.client.envelopes.submission import Submitter
 from outcry.client.faults import NodeMisbehaved, OutcomeUnknown
 from outcry.client.synchronous import Trader
-from outcry.features.marketplace.client import DraftVariant, MarketplaceViewer, sending
+from outcry.features.marketplace.client import DraftVariant, MarketplaceViewer, sending, steps
 from outcry.features.marketplace.client.buying import BuyingMethods
 from outcry.features.marketplace.client.faults import NotShownYet, NotTheOwner, PurchaseRepeated
 from outcry.features.marketplace.lib.faults import DraftInvalid
@@ -184,3 +184,14 @@ def test_a_room_reaches_the_arbiter_without_its_founder_and_admits_no_strangers_
     assert talk(seller, "it was delivered") == ["hello", "it was delivered"]
     assert talk(arbiter) == ["it was delivered"]
     assert talk(buyer) == ["hello", "it was delivered"]
+
+
+@pytest.mark.long
+def test_a_file_that_changes_while_it_is_read_is_not_delivered(
+    seller, buyer, monkeypatch, tmp_path
+):
+    (film := tmp_path / "film").touch()
+    readings = iter([b"half", b"half of a film"])
+    monkeypatch.setattr(steps, "file_parts", lambda _: [next(readings)])
+    with pytest.raises(DraftInvalid, match="changed"):
+        seller.marketplace.ship(buy(buyer, sell(seller)), files=[film])

@@ -6,10 +6,11 @@ from pathlib import Path
 
 import pytest
 from msgspec.structs import replace
+from PIL import Image
 
 from outcry.client.synchronous import Trader
 from outcry.exchange.types.scopes import Scope
-from outcry.features.marketplace.client import ImportOptions
+from outcry.features.marketplace.client import ImportOptions, MarketplaceTrader
 from outcry.features.marketplace.client.sheets import methods
 from outcry.features.marketplace.client.sheets.faults import RowsRefused, SheetUnreadable
 from outcry.testing import local_node
@@ -72,6 +73,38 @@ def test_an_interrupted_import_continues_without_duplicates(seller, examples):
         )
     assert [item.step for item in imported(seller, sheet)] == ["keep", "new"]
     assert stocks(seller) == [("Café table", 1), ("Linen shirt", 6)]
+
+
+@pytest.mark.long
+def test_a_listing_that_arrives_late_leaves_no_twin(seller, monkeypatch):
+    async def nothing_yet(_self):
+        return []
+
+    first = [item.listing for item in imported(seller)]
+    monkeypatch.setattr(MarketplaceTrader, "_own_cards", nothing_yet)
+    assert [item.listing for item in imported(seller)] == first
+    assert len(stocks(seller)) == 2
+
+
+@pytest.mark.long
+def test_sold_stock_comes_back_only_on_request(node, seller, tmp_path):
+    shop, file = seller.marketplace, tmp_path / "lamps.csv"
+    Image.new("RGB", (4, 4)).save(tmp_path / "lamp.png")
+    file.write_text("title,price,stock,picture,tags\nLamp,20,1,lamp.png,brass")
+    [lamp] = imported(seller, file, shipping="4")
+    buy(node, lamp.listing)
+    file.write_text("title,price,stock\nLamp,25,1")
+    imported(seller, file, existing="update")
+    now = shop.draft(lamp.listing)
+    assert [(one.price, one.stock) for one in now.variants] == [("25", 0)]
+    assert (now.tags, len(now.pictures), now.shipping[0].price) == (["brass"], 1, "4")
+    with pytest.raises(RowsRefused, match="is in USD"):
+        imported(seller, file, existing="update", token="XOM")
+    imported(seller, file, existing="restock")
+    assert stocks(seller) == [("Lamp", 1)]
+    seller.confirm(shop.close(lamp.listing))
+    assert [item.step for item in imported(seller, file)] == ["sold"]
+    assert [item.step for item in imported(seller, file, existing="restock")] == ["new"]
 
 
 def test_one_wrong_row_stops_all(seller, tmp_path):

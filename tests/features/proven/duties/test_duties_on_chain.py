@@ -23,6 +23,7 @@ from outcry.features.proven.service.duties.faults import (
     FinalBlockMissing,
     GasReserved,
 )
+from outcry.features.proven.service.duties.sending import JobRunner
 from outcry.features.proven.service.duties.views import LedgerPosition
 from outcry.features.proven.types.actions import OperateState
 from outcry.features.states.holder.follower import WalletFollower
@@ -33,9 +34,15 @@ from outcry.features.states.settlement.faults import QuorumTermsUnfit
 from outcry.features.states.settlement.follower import StateFollower
 from outcry.features.states.settlement.quorum import QuorumContract
 from outcry.features.states.settlement.state import StateContract
+from outcry.features.states.types.blocks import PROVING_S
+from outcry.node.config import load_config
 from outcry.node.keys import load_keys
+from outcry.settlement import evm
+from outcry.settlement.embedded.chain import EmbeddedChain
 from outcry.settlement.tables import fetching
+from outcry.testing import _node
 from tests.devnet.test_operations import OF_PROVEN_MARKETS, queries
+from tests.features.crosschain.failures.mishaps import rewind
 from tests.features.proven.nodes import proven_copy
 from tests.waiting import WAIT_S, wait_until
 
@@ -173,6 +180,79 @@ def test_nothing_is_reported_or_served_under_terms_that_the_chain_contradicts(op
     assert QuorumTermsUnfit.code in wait_until(own.trouble)
     assert own.metric("backlog_slots") == 0
     assert ExitKeyNotServed.code in own.http.get("/v1/proven/exit-key").text
+
+
+@pytest.mark.long
+def test_a_validator_without_keys_commits_nothing(operate, tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+    own = operate('keys = "nowhere"')
+    own.cut_opening()
+    assert "E773" in wait_until(own.trouble)
+    assert own.state.last() == 0
+    assert "E773" in own.http.get("/v1/proven/exit-key").text
+
+
+@pytest.mark.long
+def test_the_state_of_a_stopped_vault_is_closed_and_its_uncommitted_block_is_void(operate):
+    own = operate("provers = 0")
+    with DevChain(own.node.evm) as chain:
+        chain.keep_ahead(365 * 86_400)
+    own.chain.send(own.state.open(KEY))
+    own.reach("backlog_slots", 1)
+    own.chain.send(BoundContract(own.chain.web3, "Vault", own.node.genesis.vault).call("stop", 0))
+    own.reach("closed", 1)
+    own.reach("backlog_slots", 0)
+
+
+@pytest.mark.endpoint(empty_block_s=None)
+def test_a_proved_block_is_sent_again_after_a_fork_and_final_once_confirmed(operate, monkeypatch):
+    chains, proved, make_proofs = [], [], JobRunner._make_proofs
+
+    def kept_chain(*arguments):
+        chains.append(EmbeddedChain(*arguments))
+        return chains[-1]
+
+    def counted(runner, job, chain_time_s):
+        proved.append(job.block.number)
+        return make_proofs(runner, job, chain_time_s)
+
+    def patient(path):
+        config = load_config(path)
+        return replace(config, evm=replace(config.evm, confirmations=10))
+
+    def confirm():
+        with DevChain(own.node.evm) as chain:
+            for _ in range(10):
+                chain.rpc("evm_mine")
+
+    monkeypatch.setattr(_node, "load_config", patient)
+    monkeypatch.setattr(evm, "EmbeddedChain", kept_chain)
+    monkeypatch.setattr(JobRunner, "_make_proofs", counted)
+    own = operate()
+    own.chain.send(own.state.open(KEY))
+    confirm()
+    own.reach("backlog_slots", 1)
+    before = chains[0]._head
+    own.node.advance(1)
+    own.reach('sent_total{call="prove"}', 1)
+    wait_until(lambda: int(own.http.get("/v1/proven").json()["operated"]["proved_slots"]) == 1)
+    rewind(chains[0], before)
+    own.reach('sent_total{call="prove"}', 2)
+    assert proved == [1]
+    own.reach("deadline_seconds", PROVING_S)
+    assert (own.state.final(), own.metric("final_blocks")) == (1, 0)
+    confirm()
+    own.reach("final_blocks", 1)
+
+
+@pytest.mark.long
+def test_a_validator_says_so_while_its_chain_lacks_a_final_block(operate, monkeypatch):
+    own, true = operate("provers = 0"), LedgerPosition.of
+    with monkeypatch.context() as patch:
+        patch.setattr(operation, "MISSING_S_MAX", 0)
+        patch.setattr(LedgerPosition, "of", lambda ledger: true(ledger)._replace(final=1))
+        wait_until(lambda: FinalBlockMissing.code in own.trouble())
+    wait_until(lambda: not own.trouble())
 
 
 @pytest.mark.long

@@ -102,6 +102,36 @@ def test_a_trader_moves_once_despite_crashes_trades_and_leaves_without_nodes(
     assert all(text in left for text in ("17.89", "1.996", "nothing is left"))
 
 
+def test_all_stays_the_same_amount_when_an_interrupted_move_is_repeated(
+    proven_template, tmp_path, run, outcry, monkeypatch
+):
+    with proven_copy(proven_template, tmp_path / "node", settings="[proven]\nprovers = 0") as node:
+        join(node, run, monkeypatch)
+        assert run("proven deposit all USD --json")["amount"] == "500"
+        run("proven withdraw all USD")
+        assert "no USD" in run("proven withdraw all USD", 1)
+        with monkeypatch.context() as patch:
+            dying.arm(patch.setattr, interrupt)
+            codes = (outcry("proven", "move", "all", "USD").code for _ in range(20))
+            assert next(code for code in codes if code != 130) == 0
+        signed, _, proven = dollars(run)
+        assert (signed, round(proven)) == (0, 100)
+
+
+def test_refusals_name_a_step_that_fits_the_proven_ledger(
+    proven_template, tmp_path, run, monkeypatch
+):
+    with proven_copy(proven_template, tmp_path / "node", settings="[proven]\nprovers = 0") as node:
+        join(node, run, monkeypatch)
+        run("proven deposit 50 USD")
+        assert "50 USD are free\n  next: deposit" in run("proven order XOM-USD buy 60 1", 1)
+        assert "outcry proven deposit" in run(f"proven transfer 3 USD --to 0x{'12' * 20}", 1)
+        assert "--operator" not in run("state balance")
+        run("withdraw all USD")
+        assert "signed ledger" in run("proven order XOM-USD buy 1 1", 1)
+    assert "outcry state exit" in run("proven balance", 3)
+
+
 def test_a_trader_learns_that_markets_wait_and_which_trades_are_void(
     proven_template, tmp_path, run, monkeypatch
 ):

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from outcry.client import Lifetime, Trader, Wallet, faults, moving
 from outcry.client.envelopes.nonces import BRIEF_ITEMS_MAX
+from outcry.client.faults import RecordUnusable
 from outcry.features.proven.client.faults import ProvenStateDoubtful, ProvenStepLate
 from outcry.features.proven.client.viewer import ProvenViewer
 from outcry.features.states.holder.faults import (
@@ -19,6 +20,7 @@ from outcry.features.states.holder.faults import (
 from outcry.features.states.holder.folder import StateFolder
 from outcry.features.states.types.errors import StateBalanceShort
 from tests.features.proven.nodes import proven_copy
+from tests.wallet_records import damaged, full_disk
 
 pytestmark = [pytest.mark.process, pytest.mark.usefixtures("_verified_once")]
 
@@ -230,3 +232,31 @@ async def test_a_nodes_tokens_and_steps_change_no_signed_amount(alice, lie):
     lie("status", lambda state: with_market(lot_units=10**8)(with_swapped_tokens(state)))
     order = (await alice.proven.placement(MARKET, "buy", 2, "1.5")).consent.order
     assert (order.sells, order.most, order.buys, order.least) == (1, 3_000_000, 0, 199_600_000)
+
+
+async def test_an_unusable_record_stops_each_payment(node, tmp_path, monkeypatch):
+    def interrupt(_steps):
+        raise InterruptedError
+
+    wallet, folder = node.wallet(USD=100), tmp_path / "wallet.under-way"
+    wallet.save(tmp_path / "wallet", "secret", light=True)
+    node.mint(wallet.address, USD=1_000)
+    async with connect(node, wallet) as trader:
+        await trader.confirm(await trader.authorize())
+        for pay in (
+            lambda: trader.proven.deposit("USD", 100),
+            lambda: trader.proven.move("USD", 20),
+            lambda: trader.proven.transfer("USD", 3, node.alice.account),
+            lambda: trader.proven.withdraw("USD", 5),
+        ):
+            with full_disk(folder), pytest.raises(RecordUnusable):
+                await pay()
+            with monkeypatch.context() as patch:
+                patch.setattr("outcry.features.proven.client.steps.Steps.end", interrupt)
+                with pytest.raises(InterruptedError):
+                    await pay()
+            with damaged(folder), pytest.raises(RecordUnusable):
+                await pay()
+            await pay()
+        movements = await trader.proven.history_of(wallet.account, "movements")
+    assert sorted(one.units // 10**6 for one in movements) == [3, 5, 20, 100]

@@ -5,7 +5,7 @@ import pytest
 from outcry.features.states.settlement.faults import StateLogsIncomplete
 from outcry.features.states.settlement.follower import StateFollower
 from outcry.features.states.types.slots import Target
-from tests.features.states.world import USD
+from tests.features.states.world import HOUR, USD
 
 # These tests count blocks.
 pytestmark = [pytest.mark.long, pytest.mark.endpoint(empty_block_s=None)]
@@ -20,6 +20,24 @@ def change_logs(monkeypatch, world, change):
         return change(params[0], answer) if method == "eth_getLogs" else answer
 
     monkeypatch.setattr(provider, "make_request", request)
+
+
+def test_a_false_block_is_followed_until_its_revert(world):
+    world.open(world.alice, USD, 70)
+    block = world.build(world.inbox()).block
+    world.send(world.state.commit(block._replace(ends=[(1, 1), (2, 2)])))
+    history = world.history()
+    assert history.committed_ledger().account(1).balances[USD] == 70
+    assert (history.consumed, history.finally_consumed, history.ledger.accounts) == (2, 0, {})
+    world.advance(HOUR + 1)
+    world.send(world.state.revert_blocks())
+    world.send(world.state.post_bond())
+    first, second = world.commit(world.inbox()), world.commit()
+    world.prove(second)
+    assert [one.is_proved for one in world.history().pending] == [False, True]
+    world.prove(first)
+    history = world.history()
+    assert (history.reverts, history.final, history.ledger.root) == (1, 2, block.root)
 
 
 @pytest.mark.endpoint(log_blocks=None)

@@ -13,12 +13,28 @@ from outcry.features.states.settlement.messages import open_digest, pull_digest,
 from outcry.features.states.settlement.state import AuthoredRun
 from outcry.features.states.types.blocks import AuthorizedSlot
 from outcry.features.states.types.ledger import StateLedger
-from outcry.features.states.types.slots import Source
+from outcry.features.states.types.slots import Source, Target
 from outcry.settlement.faults import PreparedUnusable
 from outcry.settlement.sender import Sender
 from tests.features.states.world import DAY, ETH, FUNDS, USD
 
 pytestmark = pytest.mark.long
+
+
+def test_money_enters_and_leaves_by_withdrawal_exit_and_refund(world):
+    alice = world.alice
+    world.open(alice, USD, 1_000)
+    order = world.order(alice, USD, USD, 100, 90, target=Target.WALLET)
+    world.claim(world.settle([*world.inbox(), alice.fill(order, 100, 90)]).number)
+    assert world.state.unpaid(1, world.history().blocks[0].payouts) == []
+    world.deposit(alice, ETH, 5)
+    world.send(world.state.close())
+    world.exit(alice.account, USD)
+    world.send(world.state.refund(2))
+    assert world.state.has_exited(alice.account, USD)
+    assert world.units(alice.address, USD) == FUNDS - 10
+    assert world.units(world.chain.burner.address, USD) == 5
+    assert world.units(world.address, USD) == world.units(world.address, ETH) == 0
 
 
 def test_the_contracts_accept_all_three_signed_messages(world):

@@ -16,7 +16,7 @@ from outcry.features.states.types.ledger import StateLedger
 from outcry.features.states.types.slots import Slot, Source, Target
 from outcry.settlement.faults import ChainContradiction
 from tests.features.states.chain.test_following import change_logs
-from tests.features.states.world import PADDING, USD, forged_proof, unestimated
+from tests.features.states.world import HOUR, PADDING, USD, forged_proof, unestimated
 
 pytestmark = [pytest.mark.long, pytest.mark.endpoint(empty_block_s=None)]
 
@@ -55,6 +55,31 @@ def test_a_copy_of_a_ledger_gives_the_same_paths_and_is_independent(count):
     copy, root, slot = ledger.copy(), twin.root, Slot(Source.KEY, account=1, number=700, sold=1)
     assert copy.trace(slot) == twin.trace(slot)
     assert (copy.root, ledger.root, ledger.account(1).fence) == (twin.root, root, 2)
+
+
+def test_a_snapshot_keeps_all_that_is_not_over(world, tmp_path):
+    world.open(world.alice, USD, 70)
+    lasting = world.order(world.alice, USD, USD, 9, 9, target=Target.WALLET)
+    for order in lasting, lasting._replace(number=9, until=world.now() + 100):
+        world.alice.send(world.alice.state.register_order(order))
+    settle(world, [*world.inbox(), world.alice.fill(lasting, 9, 9)])
+    settle(world)
+    world.advance(2 * HOUR)
+    world.deposit(world.alice, USD, 1)
+    world.commit(world.inbox())
+    take_snapshot(world, tmp_path)
+    follower, whole = new_follower(world, tmp_path), world.history()
+    history = follower.sync()
+    assert (history.pending, history.inbox[2:]) == (whole.pending, whole.inbox[2:])
+    assert (history.payouts, [*history.orders.values()]) == (
+        {1: whole.blocks[0].payouts},
+        [lasting],
+    )
+    with pytest.raises(LookupError, match="dropped"):
+        list(history.blocks)
+    world.advance(HOUR + 1)
+    world.send(world.state.revert_blocks())
+    assert (len(follower.sync().blocks), len(follower.base.blocks)) == (2, 3)
 
 
 def test_a_full_disk_a_kill_and_a_damaged_snapshot_lose_nothing(world, tmp_path):

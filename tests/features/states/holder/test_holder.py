@@ -183,6 +183,19 @@ def test_only_the_newest_key_signs_and_a_brokers_only_trades(world, alice, liar,
     assert alice.withdraw("USD", "1").said.state == "matched"
 
 
+def test_an_owner_goes_on_in_a_new_account_after_the_last_fence(world, alice, liar):
+    last = alice.withdraw("USD", "1").order._replace(fence=2**24 - 1, number=2**32 - 1)
+    stolen = alice.signing_key()
+    liar.send(SignedStateOrder.of(last, stolen, world.state.domain, "gtc"))
+    liar.rig.take(*STEPS)
+    with pytest.raises(faults.StateRequestInvalid, match="--new-account"):
+        alice.order(*BUY)
+    alice.open_account("USD", "5")
+    assert alice.signing_key().public != stolen.public
+    order, said, _ = alice.order(*BUY)
+    assert (order.account, order.fence, said.state) == (2, 0, "open")
+
+
 def test_a_deposit_above_the_wallets_balance_is_refused_in_tokens(world, tmp_path):
     assert StateTokens(world.state.tokens()).find("coin") == ETH
     bob = holder_of(world.bob, tmp_path)

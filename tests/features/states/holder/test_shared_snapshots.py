@@ -9,6 +9,7 @@ import trio
 from outcry.features.states.holder.faults import StatePaymentRepeated
 from outcry.features.states.holder.folder import StateFolder
 from outcry.features.states.holder.holder import StateHolder
+from outcry.features.states.holder.payments import tokens_chosen_by
 from outcry.features.states.operator.server import OperatorApi
 from outcry.features.states.settlement import follower
 from outcry.features.states.settlement.faults import StateSnapshotInvalid
@@ -180,6 +181,18 @@ def test_no_key_from_before_a_snapshot_is_used_again(world, tmp_path):
     assert second.signing_key().public == first.signing_key().public
     second.new_key()
     assert len(set(second.account_keys())) == 3
+
+
+def test_a_wallets_snapshot_keeps_its_own_fills_and_drops_claimed_payouts(world, tmp_path):
+    world.open(world.alice, USD, 9 * WHOLE)
+    orders = [withdraw(world, world.alice) for _ in range(2)]
+    world.claim(2)
+    for kept in [1, 2], [1]:
+        settle(world)
+        assert [*wallet(world.alice, tmp_path).sync().old_payouts] == kept
+    alice = wallet(world.alice, tmp_path)
+    assert tokens_chosen_by(world.alice.address, alice.sync()) == {USD}
+    assert [*alice.slots()] == [order.head for order in orders]
 
 
 def test_the_snapshot_of_an_earlier_devnet_is_discarded(world, world_template, tmp_path):

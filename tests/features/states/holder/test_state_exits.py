@@ -8,11 +8,12 @@ from outcry.features.states.holder import exits
 from outcry.features.states.holder.account import StateOwner
 from outcry.features.states.holder.exits import StateExit
 from outcry.features.states.holder.folder import StateFolder
+from outcry.features.states.lib.faults import StateKeyUnusable
 from outcry.features.states.settlement import follower
 from outcry.features.states.settlement.connection import StateCall
 from outcry.features.states.settlement.history import StateHistory
 from outcry.settlement.faults import TransactionRefused
-from tests.features.states.world import FUNDS, USD, XOM, Party, forged_proof, unestimated
+from tests.features.states.world import ETH, FUNDS, USD, XOM, Party, forged_proof, unestimated
 from tests.providers import provider
 from tests.settlement.manners import Forgetful
 
@@ -89,6 +90,20 @@ def test_dust_is_left_unless_its_token_is_named(world, alice):
     assert [one.deposited for one in alice.balances()] == [WHOLE, 0, 0]
 
 
+def test_planted_tokens_cost_little_and_displace_no_deposit(world, alice, monkeypatch):
+    monkeypatch.setattr(exits, "UNCHOSEN_ITEMS_MAX", 1)
+    world.open(world.alice)
+    for token in USD, XOM:
+        plant(world, token, WHOLE)
+    alice.deposit("coin", "1")
+    assert kinds(leave(alice)) == ["forced", "forced", "deferred", "waiting"]
+    assert alice.forced_until(alice.account, ETH)
+    plant(world, USD, WHOLE)
+    assert kinds(leave(alice)) == ["deferred", "deferred", "waiting"]
+    world.send(world.state.close())
+    assert [kinds(leave(alice)).count("refunded") for _ in range(4)] == [2, 1, 1, 0]
+
+
 def test_a_contract_that_only_pretends_to_close_its_state_stops_no_exit(world, alice, monkeypatch):
     monkeypatch.setattr(exits, "closing_after_stop", lambda _: StateCall(world.bob.address, b""))
     world.open(world.alice, USD, WHOLE)
@@ -115,3 +130,14 @@ def test_a_payment_that_the_wallet_cannot_afford_holds_up_no_other(world, alice,
     monkeypatch.setattr(world.alice.chain, "send", refuse_once)
     assert kinds(leave(alice)) == ["failed", "refunded"]
     assert world.units(world.alice.address, USD) == FUNDS + WHOLE
+
+
+@pytest.mark.parametrize("world", [1], indirect=True)
+def test_a_refund_needs_no_proving_key(world, alice, tmp_path):
+    world.open(world.alice, USD, 2 * WHOLE)
+    world.settle(world.inbox())
+    world.deposit(world.alice, USD, WHOLE)
+    world.send(world.state.close())
+    with pytest.raises(StateKeyUnusable):
+        leave(alice, key=tmp_path / "lost.key")
+    assert alice.balances()[USD] == (2 * WHOLE, 0, 0)

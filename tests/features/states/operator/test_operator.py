@@ -6,10 +6,12 @@ from msgspec.structs import replace
 from outcry.exchange.types.actions import Side
 from outcry.features.states.api import StateCancellation
 from outcry.features.states.lib.faults import BlockUnprovable
-from outcry.features.states.operator import calls, faults, operator
+from outcry.features.states.operator import calls, faults, operator, store
+from outcry.features.states.settlement import upkeep
 from outcry.features.states.settlement.messages import pull_digest
 from outcry.features.states.settlement.state import StateContract
 from outcry.features.states.types.blocks import AuthorizedSlot
+from outcry.features.states.types.errors import StateNumberUsed
 from outcry.features.states.types.slots import Slot, Target
 from outcry.settlement.faults import TransactionReverted
 from outcry.storage import DiskFull
@@ -203,6 +205,21 @@ def test_a_wrong_block_is_void_and_not_committed(world, rig, slot, fault):
     rig.take("follow")
     assert_void(rig, *orders)
     assert world.chain.sender.sent == 0
+
+
+def test_old_orders_and_blocks_are_forgotten_but_not_taken_again(world, rig, monkeypatch):
+    bob = world.bob
+    orders = [rig.send(bob, world.order(bob, XOM, XOM, 5, 0, number=n << 10)) for n in range(3)]
+    monkeypatch.setattr(upkeep, "PAYOUT_GAS_MAX", 0)
+    rig.take(*STEPS)
+    assert world.chain.sender.sent == 2, "payouts that are too dear are left"
+    world.advance(store.FILLS_KEPT_S + 60)
+    rig.restart()
+    assert rig.operator.store.blocks("final") == []
+    with pytest.raises(faults.UnknownToOperator):
+        rig.view(orders[0])
+    with pytest.raises(StateNumberUsed):
+        rig.place(bob, SELL, 1, number=0)
 
 
 def test_other_markets_cancel_orders_and_another_wallet_is_refused(world, rig):

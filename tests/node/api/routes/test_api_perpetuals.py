@@ -119,7 +119,6 @@ async def test_validators_have_their_names_where_nobody_stakes(tmp_path):
 
 
 @pytest.mark.long
-@pytest.mark.essential
 async def test_instalments_are_listed_in_pages_and_show_in_the_history(world):
     await world.trade(world.alice, world.bob, 100)
     while len(found := (await world.read(f"{ONE}/funding"))["instalments"]) < 2:
