@@ -11,11 +11,10 @@ BUILDS := build-compile build-kernel build-generate build-page
 TEST_WORKERS ?= 4
 PYTEST = .venv/bin/python -m pytest -n $(TEST_WORKERS) --dist loadgroup --no-loadscope-reorder
 SLOW_TESTS := (cluster or process or long)
-COMMIT = $(shell git rev-parse HEAD 2>/dev/null || echo none)
 # Where this is set, each of the many processes that a target starts compiles all modules anew.
 export PYTHONDONTWRITEBYTECODE :=
 
-.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-slow test-essential test-others fuzz protection rehearsal soak predecessor page-testing mutants contract-mutants setup-extras model lint reference docs bench profile lock clean distclean
+.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-slow fuzz protection rehearsal soak predecessor page-testing mutants contract-mutants setup-extras model lint reference docs bench profile lock clean distclean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' Makefile
@@ -51,12 +50,6 @@ test: setup ## what runs quickly in one process, and one order from deposit to w
 
 test-slow: page-testing predecessor ## all other tests: real validators, browsers, Kubo and anvil, searches and planted mistakes
 	@$(PYTEST) -m "$(SLOW_TESTS)" $(ARGS)
-
-test-essential: page-testing predecessor ## the slow tests that CI always runs: upgrades, backups, joining, released networks
-	@$(PYTEST) -m "$(SLOW_TESTS) and essential" $(ARGS)
-
-test-others: page-testing predecessor ## all other slow tests, shuffled by the commit (--until UNIX_TIME)
-	@$(PYTEST) -m "$(SLOW_TESTS) and not essential" --shuffle=$(COMMIT) $(ARGS)
 
 fuzz: page-testing predecessor ## all tests with many more seeds, steps and examples; takes hours
 	@OUTCRY_TEST_FULL=1 $(PYTEST) -m "not lint" $(ARGS)

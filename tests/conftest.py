@@ -34,7 +34,6 @@ import tests.pure  # noqa: F401
 from outcry.chat import stamps
 from outcry.primitives import keystore
 from outcry.primitives.runtime.collector import collect_rarely
-from tests.sampling.order import shuffled
 from tests.sizes import sized
 
 pytest_plugins = [
@@ -43,7 +42,6 @@ pytest_plugins = [
     "tests.forking.plugin",
     "tests.node_logs",
     "tests.postgresql",
-    "tests.sampling.plugin",
     "tests.seeding.plugin",
     "tests.stalls",
 ]
@@ -188,14 +186,11 @@ def group_of(item: pytest.Item, files: dict[Path, str]) -> str:
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_collection_modifyitems(
-    config: pytest.Config, items: list[pytest.Item]
-) -> Iterator[None]:
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> Iterator[None]:
     """Mark all tests, let pytest select by the marks, and order what is left."""
     add_marks(items)
     yield
-    seed = config.option.shuffle
-    items[:] = shuffled(items, seed) if seed else longest_first(items)
+    items[:] = longest_first(items)
 
 
 def add_marks(items: list[pytest.Item]) -> None:

@@ -3,20 +3,14 @@
 import os
 import shutil
 import subprocess
-import time
 from pathlib import Path
 
 import pytest
 
 SCRIPT = Path(__file__).resolve().parents[2] / ".ci" / "run"
-TARGETS = ("lint", "test", "test-essential", "rehearsal", "test-others")
-COUNTS = {
-    "test": "5 passed in 3.10s (0:00:03)",
-    "test-essential": "2 passed in 1.00s",
-    "test-others": "7 not reached in 1.00s",
-}
+TARGETS = ("lint", "test", "test-slow", "rehearsal")
+COUNTS = {"test": "5 passed in 3.10s (0:00:03)", "test-slow": "2 passed in 1.00s"}
 MAKE = """#!/bin/bash
-echo "$*" >>calls
 cat "$1.output" 2>/dev/null
 name=${1/-/_}
 exit "${!name:-0}"
@@ -24,7 +18,7 @@ exit "${!name:-0}"
 
 
 def run_ci(folder, **variables):
-    """Run the script with a `make` that only notes its arguments."""
+    """Run the script with a `make` that prints counts, and fails for the targets in `variables`."""
     for name in (".ci", "bin"):
         (folder / name).mkdir()
     shutil.copy(SCRIPT, folder / ".ci")
@@ -45,7 +39,7 @@ def run_ci(folder, **variables):
 
 @pytest.mark.parametrize(
     ("failing", "status"),
-    [({}, 0), ({"lint": 1}, 1), ({"test_others": 3}, 3), ({"test": 2, "rehearsal": 3}, 2)],
+    [({}, 0), ({"lint": 1}, 1), ({"test_slow": 3}, 3), ({"test": 2, "rehearsal": 3}, 2)],
 )
 def test_the_last_line_says_how_each_part_ended(tmp_path, failing, status):
     done = run_ci(tmp_path, **failing)
@@ -55,19 +49,3 @@ def test_the_last_line_says_how_each_part_ended(tmp_path, failing, status):
         ended = f" FAILED with status {code}" if code else ": "
         assert told.startswith(f"make {target}{ended}")
         assert told.endswith(COUNTS.get(target, ended if code else "passed"))
-
-
-@pytest.mark.parametrize(("given", "minutes"), [("", 55), ("0", 0), ("120", 120)])
-def test_only_the_last_part_has_a_deadline(tmp_path, given, minutes):
-    began = time.time()
-    run_ci(tmp_path, OUTCRY_CI_MINUTES=given)
-    *fixed, last = (tmp_path / "calls").read_text().splitlines()
-    assert fixed == ["lint", "test", "test-essential", "rehearsal ARGS=--short"]
-    deadline = int(last.removeprefix("test-others ARGS=--until="))
-    assert began - 2 < deadline - 60 * minutes <= time.time()
-
-
-def test_minutes_that_are_no_number_are_refused(tmp_path):
-    done = run_ci(tmp_path, OUTCRY_CI_MINUTES="1h")
-    assert done.returncode == 2
-    assert "a whole number of minutes" in done.stderr
