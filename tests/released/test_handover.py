@@ -36,11 +36,11 @@ from tests.sizes import sized
 
 pytestmark = pytest.mark.cluster
 
-EPOCH_S = 10
+EPOCH_S = 20
 ORDERS_PER_SECOND = sized(4, 100)
 PACKS_PER_SECOND = 2
 ACCOUNTS = 2
-VALIDATORS, KILLED, LATE = ("v0", "v1"), "v1", "g0"
+KILLED, LATE = "v2", "v3"
 CREATE = f"""
 import sys
 from pathlib import Path
@@ -48,7 +48,7 @@ from outcry.devnet.cluster import Cluster
 from outcry.devnet.plan import Plan
 
 with Cluster(Path(sys.argv[1])) as cluster:
-    cluster.prepare(Plan(validators=2, gateways=1, traders=0, epoch_ms={EPOCH_S * 1_000}))
+    cluster.prepare(Plan(validators=4, traders=0, epoch_ms={EPOCH_S * 1_000}))
 """
 
 
@@ -63,7 +63,7 @@ def release():
 
 @pytest.fixture
 def cluster(tmp_path, release, monkeypatch):
-    """Two validators and a gateway of that release, in a network that it has created.
+    """Four validators of that release, in a network that it has created.
 
     Only the one that is killed has two processes, as an operator's does.
     """
@@ -95,7 +95,7 @@ class Load:
         await fund(self._http, self._cluster.state, self._genesis, self._accounts, print)
 
     async def run(self, task_status):
-        apis = [self._cluster.node(name).api for name in VALIDATORS]
+        apis = [node.api for node in self._cluster.state.nodes]
         network = self._genesis.network_id()
         async with Viewer.connect(apis) as viewer, trio.open_nursery() as nursery:
             last_valid = (await viewer.status()).height + LIFETIME_HEIGHTS
@@ -147,14 +147,18 @@ def is_current(status):
     return status["protocol"]["version"] == PROTOCOL_VERSION
 
 
-async def install(cluster, command):
-    """Install this release on the validators, and wait for the last epoch of the old version."""
-    for name in VALIDATORS:
-        cluster.wiring.commands[name] = command
+async def install(cluster, command, release):
+    """Install this release everywhere. One validator goes back, and the last old epoch begins."""
+    commands = cluster.wiring.commands
+    for name in commands:
+        commands[name] = command
         await replace(cluster, name)
-    found = await wait_for(cluster, "v0", lambda found: found["protocol"]["following_epoch"])
+    found = await wait_for(cluster, LATE, lambda found: found["protocol"]["following_epoch"])
     told = found["protocol"]
     assert (told["version"], told["stops_before_epoch"]) == (9, 0)
+    commands[LATE] = release.prefix
+    await trio.to_thread.run_sync(cluster.stop_node, LATE)
+    cluster.start_node(LATE, wait=False)
     await wait_for(cluster, "v0", lambda found: found["epoch"] + 1 >= told["following_epoch"])
 
 
@@ -172,7 +176,7 @@ async def install_late(cluster, command):
     await wait_for(cluster, LATE, is_current)
 
 
-async def test_no_order_is_lost_or_doubled_although_one_node_is_late_and_one_killed(
+async def test_no_order_is_lost_or_doubled_although_one_validator_is_late_and_one_killed(
     cluster, release
 ):
     api = cluster.node("v0").api
@@ -180,7 +184,7 @@ async def test_no_order_is_lost_or_doubled_although_one_node_is_late_and_one_kil
     async with httpx.AsyncClient(trust_env=False, timeout=20) as http:
         load = Load(cluster, http)
         await load.fund()
-        await install(cluster, old_unit)
+        await install(cluster, old_unit, release)
         first = (await status(cluster, "v0"))["height"]
         async with trio.open_nursery() as nursery:
             await nursery.start(load.run)
@@ -203,6 +207,6 @@ async def test_no_order_is_lost_or_doubled_although_one_node_is_late_and_one_kil
     await install_late(cluster, old_unit)
     await assert_one_history(cluster)
     async with Viewer.connect(api) as viewer:
-        assert [one.stake >= STAKE for one in (await viewer.validators()).validators] == [True] * 2
+        assert [one.stake >= STAKE for one in (await viewer.validators()).validators] == [True] * 4
     for node in cluster.state.nodes:
         assert (await status(cluster, node.name))["accused"] == []
