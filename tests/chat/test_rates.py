@@ -8,10 +8,8 @@ from outcry.chat import _retention as retention
 from outcry.chat._retention import DECISIONS, MESSAGE_BOUNDS
 from outcry.chat.faults import KeyNotAuthorized
 
-NETWORK = b"n" * 32
 ROOM = "OUT-USD"
 NOW_MS = 1_800_000_000_000
-LATER_MS = NOW_MS + 900_000
 
 
 def test_a_fast_account_is_slowed_and_others_are_not(node, authors):

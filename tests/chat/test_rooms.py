@@ -36,7 +36,6 @@ from tests.chat.conftest import Chain, talk
 NETWORK = b"n" * 32
 ROOM = "OUT-USD"
 NOW_MS = 1_800_000_000_000
-LATER_MS = NOW_MS + 900_000
 SHARED: dict[str, ChatService] = {}
 
 

@@ -1,9 +1,7 @@
 """The SDK against a real validator and a real chain: in, trade, talk, out."""
 
-from collections.abc import Callable
 from decimal import Decimal
 from pathlib import Path
-from typing import Any
 
 import msgspec
 import pytest
@@ -27,7 +25,6 @@ from outcry.exchange.types.network import EPOCH_MS_MIN
 from tests.client.single_node import PAYOUT_FEE, SingleNode, local_network
 
 DEADLINE_S = 60.0
-Enter = Callable[[], Any]
 
 
 @pytest.fixture

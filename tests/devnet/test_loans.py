@@ -1,4 +1,4 @@
-"""Private loans on a real validator, in a crash."""
+"""Private loans on real validators, in a crash."""
 
 import json
 
@@ -25,13 +25,3 @@ async def test_a_crash_is_liquidated_in_rounds_although_their_first_liquidator_i
     assert sum(one["positions"] for one in loans["rounds"]) == LOANS
     assert loans["killed"] not in {one["finder"] for one in loans["rounds"]} | {None}
     assert outcry_cluster.stopped() == []
-
-
-async def test_a_crash_is_liquidated_in_rounds(outcry_clusters, tmp_path):
-    cluster, file = outcry_clusters(validators=1, traders=0), tmp_path / "crash.json"
-    words = "--loans", LOANS, "--fall", 60, "--seconds", 4, "--json", file
-    said = await says(cluster, "crash", *words)
-    assert said.endswith("All money is there.\n")
-    rounds = json.loads(file.read_text())["loans"]["rounds"]
-    assert sum(one["positions"] for one in rounds) == LOANS
-    assert {one["finder"] for one in rounds} == {"v0"}

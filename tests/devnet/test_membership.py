@@ -1,4 +1,4 @@
-"""The devnet's steps that make a node a validator."""
+"""Validators join, change their keys and leave while a real network is traded on."""
 
 import pytest
 import trio
@@ -17,9 +17,9 @@ from outcry.devnet.membership import (
     wait_membership,
 )
 from outcry.node.genesis.document import load_genesis
+from tests.devnet.nodes import assert_one_history, wait_for
 from tests.devnet.test_joining import quiet
 from tests.devnet.test_settlement import come_and_go
-from tests.devnet.test_upgrading import assert_one_history, wait_for
 from tests.waiting import wait_until
 
 pytestmark = pytest.mark.cluster

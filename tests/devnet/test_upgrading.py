@@ -24,7 +24,6 @@ from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from tests.devnet.newer_release import FOLLOWING, Greet, newer_release
 from tests.devnet.nodes import status, wait_for
 from tests.devnet.scenarios import WAIT_S
-from tests.waiting import recorded_block
 
 pytestmark = pytest.mark.cluster
 
@@ -59,16 +58,6 @@ def cluster(tmp_path, newer):
         made.rewire(Wiring(commands=newer))
         made.start_nodes()
         yield made
-
-
-async def assert_one_history(cluster):
-    height = (await status(cluster, "v0"))["height"]
-    seen = set()
-    for node in cluster.state.nodes:
-        await wait_for(cluster, node.name, lambda found: found["height"] >= height)
-        block = recorded_block(node.api, height)
-        seen.add((block["cid"], block["root"]))
-    assert len(seen) == 1
 
 
 def start_old_release(cluster, name):

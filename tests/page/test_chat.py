@@ -1,4 +1,4 @@
-"""Public rooms in the page: what others write or share stays harmless."""
+"""Public rooms in the page: browsers talk with each other and with the SDK."""
 
 import random
 import re

@@ -1,4 +1,4 @@
-"""Swapping in the page, against what the SDK then sees."""
+"""Swapping and providing liquidity in the page, against what the SDK then sees."""
 
 import re
 import subprocess

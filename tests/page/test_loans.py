@@ -4,7 +4,6 @@ import re
 from decimal import Decimal
 from urllib.parse import parse_qs, urlsplit
 
-import httpx
 from playwright.sync_api import expect
 
 from outcry.client import Wallet
@@ -12,16 +11,13 @@ from outcry.client.synchronous import Trader
 from outcry.devnet.steering import steer
 from outcry.exchange.envelope import Scope
 from tests.page.browser import PHONE, fits
+from tests.page.test_pages import read
 from tests.page.trading import cell, fact, number, press, rows
-from tests.page.wallet import WAIT_S, funded
+from tests.page.wallet import funded
 from tests.waiting import wait_until
 
 PATH = "#/loans"
 STEP = Decimal("0.95")  # of a falling price; a larger step would halt its market
-
-
-def read(cluster, path):
-    return httpx.get(cluster.state.nodes[0].api + path, timeout=WAIT_S, trust_env=False).json()
 
 
 def card(page, name):

@@ -1,4 +1,4 @@
-"""The ladder shows only a book that the validators have."""
+"""The market's bar, ladder, trades and chart show what the validators have, and act on it."""
 
 import re
 import secrets

@@ -1,4 +1,4 @@
-"""Private rooms in the page, with the SDK on the other side."""
+"""Private rooms in the page, with the SDK and with another browser."""
 
 import re
 import time

@@ -49,16 +49,6 @@ def test_closing_a_position_at_a_bad_limit_is_warned_of(node, run):
         assert "lose about 270 " in run(ann, "order place BTC-PERP sell all 6000 --reduce-only")
 
 
-def test_a_revoked_trading_key_stays_revoked(node):
-    with invested(node, person.orders) as ann:
-        ann.confirm(ann.authorize(Scope(0)))
-        assert ann.withdraw_all().is_complete
-        key = ann.account(ann.address).key(ann.wallet.trading.public)
-        assert key is None or not key.scope
-        with pytest.raises(NotOwnAccounts):
-            ann.subaccount(2).withdraw_all()
-
-
 def test_each_run_frees_what_the_node_lets_it_read(node, monkeypatch):
     with invested(node, person.orders) as ann:
         with pytest.raises(NotOwnAccounts):

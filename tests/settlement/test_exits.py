@@ -232,16 +232,6 @@ def test_what_was_noted_of_another_history_is_read_anew(paid, alone, tmp_path, e
     assert shown(alone(evm.url, vault, owner)) == wanted
 
 
-def test_another_endpoint_takes_over(paid, alone, evm, free_port):
-    vault, owner, wanted = paid
-    assert shown(alone(f"http://127.0.0.1:{free_port},{evm.url}", vault, owner)) == wanted
-
-
-def test_logs_that_an_endpoint_leaves_out_are_asked_for_again(paid, alone, served):
-    vault, owner, wanted = paid
-    assert shown(alone(served(HidesLogs()), vault, owner)) == wanted
-
-
 @pytest.mark.process
 def test_the_program_copes_with_faulty_endpoints_and_shows_no_key(
     paid, alone, evm, served, free_port, tmp_path

@@ -1,4 +1,4 @@
-"""Private notes bear their share of a third vault's loss."""
+"""Private notes and funds bear their share of a third vault's loss, and collect what comes back."""
 
 import json
 

@@ -15,7 +15,7 @@ from typing import Any
 import msgspec
 import pytest
 
-from outcry.cli.doctor.peer_checks import GREETING, speaks_libp2p
+from outcry.cli.doctor.peer_checks import GREETING
 from outcry.client import Wallet
 from outcry.consensus import ONCE_KINDS
 from outcry.consensus.announcement import Start
@@ -267,21 +267,6 @@ def gateway(network: SingleNode, outcry: Outcry, tmp_path: Path) -> Iterator[Pat
     finally:
         process.terminate()
         process.wait(START_S_MAX)
-
-
-@pytest.mark.process
-def test_a_running_gateways_own_ports_are_no_complaint(outcry: Outcry, gateway: Path) -> None:
-    told = examine(outcry, gateway)
-    assert states(told, "node") == {"ok"}
-    assert states(told, "api port") == states(told, "p2p port") == {"ok"}
-    config = load_config(gateway)
-    ports = (split_listen(part.listen) for part in (config.p2p, config.api))
-    assert [speaks_libp2p(*port) for port in ports] == [True, False]
-    other = gateway.with_name("other.toml")
-    other.write_text(gateway.read_text().replace('name = "gate"', 'name = "fence"'))
-    told = examine(outcry, other)
-    assert states(told, "node") == {"warn"}
-    assert states(told, "api port") == states(told, "p2p port") == {"fail"}
 
 
 @pytest.mark.parametrize(

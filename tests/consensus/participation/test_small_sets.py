@@ -1,7 +1,5 @@
 """The ends of the world: sets in which everybody goes, or almost nobody is left."""
 
-import dataclasses
-
 import pytest
 
 from outcry.consensus.participation import POWER_TOTAL, SCORE_START
@@ -24,13 +22,6 @@ from tests.consensus.participation.registry import (
 
 def roster(count, **stakes):
     return [candidate(number, stakes.get(f"n{number}", STAKE)) for number in range(count)]
-
-
-def changed(candidates, number, **given):
-    return [
-        dataclasses.replace(item, **given) if item.operator == operator(number) else item
-        for item in candidates
-    ]
 
 
 @pytest.mark.parametrize(

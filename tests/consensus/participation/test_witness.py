@@ -15,7 +15,6 @@ from tests.consensus.world import NETWORK, World
 from tests.sizes import sized
 
 EPOCH_MS = 2_000
-LATE_ROUNDS = 10
 REPORT_BLOCKS = 10
 
 

@@ -1,4 +1,4 @@
-"""Aged networks, and the cache that they come from."""
+"""A tiny aged network on real processes, and the cache that it comes from."""
 
 import shutil
 from dataclasses import replace

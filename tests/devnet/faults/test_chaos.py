@@ -1,4 +1,4 @@
-"""Chaos: its schedule and its links. tests/power has a run against real validators."""
+"""Chaos: its schedule, its links, and a short run against real validators."""
 
 import contextlib
 import os

@@ -7,8 +7,8 @@ from benchmarks.recovery import FATAL_ACTION, start_defective, wait_paused
 from outcry.client import OrderRejected, Trader, Wallet
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.plan import Plan
+from tests.devnet.nodes import assert_one_history
 from tests.devnet.scenarios import together
-from tests.devnet.test_upgrading import assert_one_history
 
 pytestmark = [pytest.mark.cluster, pytest.mark.usefixtures("two_processes")]
 MARKET, WAIT_S = "XOM-USD", 90

@@ -1,4 +1,4 @@
-"""A node with `history` under [storage]: its configuration, its diagnosis and its indexer."""
+"""A node with `history` under [storage]: its configuration, and trading through an outage."""
 
 from contextlib import ExitStack
 

@@ -1,4 +1,4 @@
-"""A new node needs every block unless another one fills its database."""
+"""An archive has every block, even if it comes late or loses its segments."""
 
 import shutil
 

@@ -12,7 +12,7 @@ from outcry.features.crosschain.lib.shares import KeyShare
 from tests.page.browser import PHONE, WAIT_MS
 from tests.page.wallet import NAME, install
 
-PAY, SWITCH = "eth_sendTransaction", "wallet_switchEthereumChain"
+PAY = "eth_sendTransaction"
 ARRIVED, UNDONE = "The money has arrived.", "The swap was undone"
 
 

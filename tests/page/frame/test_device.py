@@ -16,7 +16,7 @@ from tests.page.trading import Form, cell, number, press, rows, show
 from tests.page.wallet import connect, funded, install
 from tests.waiting import wait_until
 
-BELL, SPOT, PERPETUAL = "Notifications and app", "XOM-USD", "ETH-PERP"
+BELL, PERPETUAL = "Notifications and app", "ETH-PERP"
 SYSTEM = """
   Object.defineProperty(Notification, "permission", { value: "granted" });
   Notification.requestPermission = async () => "granted";

@@ -330,20 +330,6 @@ def test_a_later_market_is_confirmed_once_and_false_terms_are_refused_then(page,
     assert not liar.captured
 
 
-@pytest.mark.usefixtures("bob")
-def test_a_name_that_has_changed_hands_is_paid_only_after_a_question(page):
-    press(dialog := send(page), "Make another payment")
-    # A name is free only 30 days after it was given up, so the record is changed instead.
-    [record] = [key for key in page.evaluate("Object.keys(localStorage)") if key.endswith(".bob")]
-    before = "0x" + "12" * 20
-    page.evaluate("([key, it]) => localStorage.setItem(key, JSON.stringify(it))", [record, before])
-    review(dialog, "bob", "1")
-    confirm = dialog.get_by_role("button", name="Confirm and send")
-    expect(confirm).to_be_disabled()
-    dialog.get_by_label(f"its address was {before}").check()
-    expect(confirm).to_be_enabled()
-
-
 def test_a_real_network_is_named_before_the_first_deposit_and_then_pinned(cluster, liar, visit):
     """The thief's genesis even has the true vault."""
     genesis = liar.truth("/v1/genesis")

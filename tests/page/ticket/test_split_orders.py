@@ -7,7 +7,7 @@ from tests.page.browser import PHONE, serious_faults
 from tests.page.trading import Form, fact, press, program, rows
 from tests.page.wallet import funded_many
 
-MARKET, PERPETUAL = "XOM-USD", "BTC-PERP"
+MARKET = "XOM-USD"
 
 
 @pytest.fixture

@@ -1,4 +1,4 @@
-"""Founding and payouts work under the rules of Osaka and of Amsterdam."""
+"""Founding, payouts and every emergency exit work under the rules of Osaka and of Amsterdam."""
 
 from contextlib import closing
 from functools import partial

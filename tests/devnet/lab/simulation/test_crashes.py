@@ -1,4 +1,4 @@
-"""No moment of a crash makes a validator contradict itself."""
+"""No moment of a crash makes a validator contradict itself; a broken journal would."""
 
 from dataclasses import replace
 from statistics import mean

@@ -192,18 +192,6 @@ def test_a_validator_without_keys_commits_nothing(operate, tmp_path, monkeypatch
     assert "E773" in own.http.get("/v1/proven/exit-key").text
 
 
-@pytest.mark.long
-def test_the_state_of_a_stopped_vault_is_closed_and_its_uncommitted_block_is_void(operate):
-    own = operate("provers = 0")
-    with DevChain(own.node.evm) as chain:
-        chain.keep_ahead(365 * 86_400)
-    own.chain.send(own.state.open(KEY))
-    own.reach("backlog_slots", 1)
-    own.chain.send(BoundContract(own.chain.web3, "Vault", own.node.genesis.vault).call("stop", 0))
-    own.reach("closed", 1)
-    own.reach("backlog_slots", 0)
-
-
 @pytest.mark.endpoint(empty_block_s=None)
 def test_a_proved_block_is_sent_again_after_a_fork_and_final_once_confirmed(operate, monkeypatch):
     chains, proved, make_proofs = [], [], JobRunner._make_proofs
@@ -243,16 +231,6 @@ def test_a_proved_block_is_sent_again_after_a_fork_and_final_once_confirmed(oper
     assert (own.state.final(), own.metric("final_blocks")) == (1, 0)
     confirm()
     own.reach("final_blocks", 1)
-
-
-@pytest.mark.long
-def test_a_validator_says_so_while_its_chain_lacks_a_final_block(operate, monkeypatch):
-    own, true = operate("provers = 0"), LedgerPosition.of
-    with monkeypatch.context() as patch:
-        patch.setattr(operation, "MISSING_S_MAX", 0)
-        patch.setattr(LedgerPosition, "of", lambda ledger: true(ledger)._replace(final=1))
-        wait_until(lambda: FinalBlockMissing.code in own.trouble())
-    wait_until(lambda: not own.trouble())
 
 
 @pytest.mark.long

@@ -1,4 +1,4 @@
-"""Where a devnet, or a node in a test, refuses to open a proven market."""
+"""`outcry devnet up --proven`, and the option `proven` of a node in a test."""
 
 import os
 import signal

@@ -1,17 +1,14 @@
 """Two traders' commands with the real operator and real proofs, until the contract is empty."""
 
 import json
-import subprocess
-import sys
-from contextlib import contextmanager
 
-import httpx
 import pytest
 
 from outcry.client import Wallet
 from tests.cli.conftest import outcry  # noqa: F401
+from tests.features.states.operator.test_run_command import running
 from tests.features.states.world import DAY, FUNDS, USD, XOM
-from tests.waiting import WAIT_S, wait_until
+from tests.waiting import wait_until
 
 pytestmark = pytest.mark.process
 TERMS = """
@@ -26,22 +23,6 @@ maker_ppm = 0
 taker_ppm = 1_000
 minimum_units = 0
 """
-
-
-@contextmanager
-def running(world, folder):
-    """A client of `outcry state run`. The process is killed in the end."""
-    command = [sys.executable, "-m", "outcry.cli.main", "state", "run", "--json", "--state", "1"]
-    command += ["--evm", world.url, "--contract", "0x" + world.address.hex(), "--provers", "1"]
-    command += ["--wallet", "wallet", "--terms", "terms.toml", "--dir", "operator"]
-    command += ["--listen", "127.0.0.1:0", "--block-seconds", "600"]
-    with subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE) as process:
-        try:
-            url = json.loads(process.stdout.readline())["url"]
-            with httpx.Client(base_url=f"{url}/v1", trust_env=False, timeout=WAIT_S) as client:
-                yield client
-        finally:
-            process.kill()
 
 
 def test_traders_trade_and_leave_when_the_operator_is_gone(world, outcry, tmp_path):  # noqa: F811
@@ -59,7 +40,7 @@ def test_traders_trade_and_leave_when_the_operator_is_gone(world, outcry, tmp_pa
     first = f"--contract 0x{world.address.hex()} --state 1"
     assert state("alice", f"deposit 100 USD {first}")["account"] == 1
     assert state("bob", f"deposit 10 XOM {first}")["account"] == 2
-    with running(world, tmp_path) as client:
+    with running(world, tmp_path) as (_, client):
         at = f"--operator http://127.0.0.1:{client.base_url.port}"
         assert state("bob", f"status {at}")["markets"][0]["market"] == "XOM-USD"
         state("bob", f"order XOM-USD sell all 2 {at}")

@@ -1,4 +1,4 @@
-"""Provers as real processes: local ones, and a Dask scheduler that does not answer."""
+"""Provers as real processes: local ones, and a Dask cluster on loopback."""
 
 import subprocess
 import sys
