@@ -40,9 +40,9 @@ class EndedWorld(FundWorld):
     Ann and Bob each hold half of the shares. No validator has registered them, nor a later token.
     """
 
-    def __init__(self, url):
+    def __init__(self, url, kind=Bench):
         plans = PLANS[2], PLANS[0], PLANS[1]
-        self.bench = bench = Bench(url, [1], plans, silence_s=SILENCE_S, deadline_s=SILENCE_S)
+        self.bench = bench = kind(url, [1], plans, silence_s=SILENCE_S, deadline_s=SILENCE_S)
         self.books, self.vault = Books(bench), bench.deployment.vault_bytes
         factory = bench.mined(bench.sender.submit(None, factory_creation(self.vault))).contract
         super().__init__(keys=development_keys(), factory=factory)

@@ -17,7 +17,7 @@ from tests.features.funds.rules.world import FUND
 from tests.settlement.conftest import evm_here
 from tests.settlement.guard.bench import WINDOW_S, GuardedBench
 
-pytestmark = [pytest.mark.long, pytest.mark.usefixtures("_forged_proofs")]
+pytestmark = pytest.mark.long
 
 THIEF = b"T" * 20
 
@@ -48,6 +48,7 @@ def overpay(bench, *row):
     return number
 
 
+@pytest.mark.usefixtures("_forged_proofs")
 def test_notes_wait_for_the_charges_and_bear_the_same_share_as_accounts(evm, leave):
     NOTE_OWNER.save("outcry-wallet.json", "secret", light=True)
     exchange = Exchange(bench := GuardedBench(evm.url, [1]))

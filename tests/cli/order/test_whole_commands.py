@@ -94,13 +94,14 @@ def test_a_failed_look_at_what_is_left_does_not_call_a_request_executed(run, mon
     async def fail(*_):
         raise client.RefusedByNode("E470", "the node is busy", "")
 
-    monkeypatch.setattr(client.Trader, "accounts_of", fail)
     for line in (
         "order cancel-all",
         f"position leverage {PERP} 10",
         "account transfer all USD --to 2",
     ):
-        said = run(f"{line} --no-wait")
+        with monkeypatch.context() as patch:
+            patch.setattr(client.Trader, "accounts_of", fail)
+            said = run(f"{line} --no-wait")
         assert "accepted, not executed yet" in said
         assert "executed, so" not in said
 

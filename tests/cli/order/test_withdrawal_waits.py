@@ -11,6 +11,7 @@ from outcry.client import Scope, Wallet
 from outcry.client.synchronous import Trader
 from outcry.exchange.money import light_rollups
 from outcry.testing import local_node
+from tests.waiting import wait_until
 
 DAY_S = 86_400
 DOLLARS = 2_000_000_000
@@ -82,4 +83,4 @@ def test_fresh_proceeds_are_announced_to_wait_and_are_committed_with_a_full_bloc
         assert "E006" in outcry("wallet", "expedite", "0.01", "USD").err
         assert outcry("wallet", "expedite", "5", "USD").code == 0
         assert settle() == [10, 20, 300]
-        assert state() in ("committed", "final")
+        wait_until(lambda: settle() and state() in ("committed", "final"))

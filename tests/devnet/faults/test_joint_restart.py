@@ -12,13 +12,15 @@ import trio
 from outcry.client import Trader, Wallet
 from outcry.devnet import processes
 from tests.cli.conftest import outcry  # noqa: F401
+from tests.devnet.faults.test_backups import copy
 from tests.devnet.nodes import get, metric, status, wait_height
 from tests.devnet.scenarios import until
 from tests.waiting import recorded_block
 
 pytestmark = [pytest.mark.cluster, pytest.mark.long]
 
-VALIDATORS = ("v0", "v1")
+# Fewer copies can be so close that they vouch for each other, and go on without the gateway.
+VALIDATORS = ("v0", "v1", "v2", "v3")
 GATEWAY = "g0"
 blocking = trio.to_thread.run_sync
 
@@ -37,7 +39,7 @@ async def test_restored_validators_go_on_and_pay_and_nobody_is_slashed(
         return await blocking(outcry, "restart", command, "--config", config, *map(str, words))
 
     lost = await lose_history(cluster)
-    assert "E358" in (await restart("v1", "plan")).err, "the vault is ahead of all copies"
+    assert "E358" in (await restart("v3", "plan")).err, "the vault is ahead of all copies"
     await fetch_and_stop(cluster)
     plans = [json.loads((await restart(name, "plan", "--json")).out) for name in VALIDATORS]
     best = max(plans, key=lambda told: told["height"])
@@ -47,8 +49,8 @@ async def test_restored_validators_go_on_and_pay_and_nobody_is_slashed(
     for name, file in zip(VALIDATORS, files, strict=True):
         done = await restart(name, "sign", *agreed, "--output", file, "--yes")
         assert done.code == 0, done.err
-    assert "E355" in (await restart("v1", "begin", *files[1:])).err
-    for name in VALIDATORS:  # the gateway learns of it from the chain
+    assert "E355" in (await restart("v1", "begin", *files[2:])).err
+    for name in VALIDATORS[1:]:  # the first one learns of it from the chain
         assert (await restart(name, "begin", *files)).code == 0
     ahead = await restart(GATEWAY, "plan", "--height", best["height"], "--json")
     assert "E357" in ahead.err, "it was restarted, and had no certificate of its newest block"
@@ -88,10 +90,9 @@ async def lose_history(cluster):
         for name in VALIDATORS:
             await wait_height(cluster, name, (await status(cluster, name))["height"] + 1)
             cluster.pause(name)
-            folder = cluster.layout.node(name)
-            shutil.copytree(folder / "data", folder / "copied")
+            copy(cluster, name)
             cluster.resume(name)
-        await wait_height(cluster, "v0", (await status(cluster, "v1"))["height"] + 4)
+        await wait_height(cluster, "v0", (await status(cluster, "v3"))["height"] + 4)
         await trader.wait_executed((await trader.withdraw("USD", "1")).id)
         await trader.receive()
         evm.suspend()
