@@ -48,7 +48,7 @@ LAYOUT = """(chat) => {
 @pytest.fixture(scope="module")
 def wallets(cluster):
     """New accounts that can pay the bond of a room; each test takes its own."""
-    return iter(funded_many(cluster.layout, 10, {"XOM": 100_000}))
+    return iter(funded_many(cluster.layout, 16, {"XOM": 100_000}))
 
 
 @pytest.fixture

@@ -16,6 +16,7 @@ from outcry.client.synchronous import Trader
 from outcry.features.crosschain.lib.shares import KeyShare
 from outcry.features.crosschain.types.actions import OpenLock, SetSolverBond
 from outcry.features.crosschain.types.terms import REQUEST_MS_MAX, LockTerms
+from outcry.features.loans.types.actions import Bid
 from outcry.features.marketplace.client.drafts import DraftVariant, ListingDraft
 from outcry.features.notes.client import cache, keys
 from outcry.node.keys import create_keys
@@ -110,6 +111,22 @@ def other_lender(_node, _ann, bob):
     """So much more lent money that the pool has the cash for Ann's redemption."""
     bob.confirm(bob.notes.shield("USD", 3_000))
     bob.notes.wallet(bob.wallet).lend(2_000)
+
+
+def small_loan(_node, ann, _bob):
+    """A second loan, of 20 USD."""
+    private = ann.notes.wallet(ann.wallet)
+    private.open_position()
+    private.add_collateral("ETH", "0.1", position=2)
+    private.borrow(20, position=2)
+
+
+def keep_too_little_to_repay(ann):
+    """Leave 50 USD beside the lent money, which is less than the debt of `loans`."""
+    ann.notes.wallet(ann.wallet).withdraw("USD", "all", ann.address)
+    ann.confirm(ann.batch([Bid(one.token, 0, 0) for one in ann.loans.bids()]))
+    free = next(one.free for one in ann.balances() if one.symbol == "USD")
+    ann.confirm(ann.withdraw("USD", int(free) // 10**6 - 50))
 
 
 def shop(_node, ann, bob):

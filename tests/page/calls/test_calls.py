@@ -1,12 +1,18 @@
 """Calls between browsers, with Chromium's fake microphone and camera."""
 
+import os
 import re
+import shutil
+from unittest.mock import patch
 
+import pytest
 from playwright.sync_api import expect
 
 from outcry import Wallet
+from outcry.chat import stamps
 from outcry.client.synchronous import Trader
-from tests.page.browser import serious_faults
+from tests.page.browser import NO_CHROMIUM, chromium, open_browser, serious_faults, served
+from tests.page.loading.weight import PAGE
 from tests.page.test_private import (
     address_to,
     button,
@@ -21,7 +27,14 @@ from tests.page.wallet import connect, funded_many, install
 from tests.sizes import sized
 
 CALLERS = sized(3, 6)  # the 60 streams of six need a machine on which little else runs
+FEW_TRIES = 2  # for the stamp of a message
 JOINING_MS = 150_000  # the page itself gives each link 120 s to connect
+SWITCHES = (
+    "--use-fake-device-for-media-stream=fps=5",
+    "--use-fake-ui-for-media-stream",
+    "--allow-loopback-in-peer-connection",
+    "--disable-features=WebRtcHideLocalIpsWithMdns",
+)
 WATCH = """
   Object.assign(window, { connections: [], tracks: [], isDenied: false });
   window.RTCPeerConnection = class extends RTCPeerConnection {
@@ -45,6 +58,32 @@ RECEIVING = """async (field) => {
   return rows.filter((row) => row.type === "inbound-rtp" && row[field] > 0).length;
 }"""
 DEVICES = "tracks.filter((one) => one.readyState === 'live').map((one) => one.kind)"
+
+
+@pytest.fixture(scope="module")
+def browser():
+    if not chromium() and not os.environ.get("CI"):
+        pytest.skip(NO_CHROMIUM)
+    with open_browser(*SWITCHES) as opened:
+        yield opened
+
+
+@pytest.fixture(scope="module")
+def address_of(cluster, tmp_path_factory):
+    """A copy of the page whose stamps take next to no work, and a node that accepts them.
+
+    Each signal of a call needs a stamp. With real ones, a busy machine sends its heartbeats and
+    offers after the others have stopped waiting for them.
+    """
+    folder = shutil.copytree(PAGE, tmp_path_factory.mktemp("calls") / "page")
+    usual = f"={stamps.STAMP_TRIES}n,"
+    [stamping] = [file for file in folder.glob("*.js") if usual in file.read_text()]
+    stamping.write_text(stamping.read_text().replace(usual, f"={FEW_TRIES}n,"))
+    with (
+        patch.object(stamps, "_BOUND", 2**64 // FEW_TRIES),
+        served(folder, [cluster.state.nodes[0].api]) as url,
+    ):
+        yield lambda _: url
 
 
 def enter(visit, wallet):

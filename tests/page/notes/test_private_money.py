@@ -206,7 +206,7 @@ def test_a_payment_is_made_once_although_one_tab_closes_and_another_confirms_it(
     expect(stale).to_be_visible()
     deliver = close_while_paying(another_tab(page), payee)
     ann.confirm(ann.shield("USD", 8))  # a new plan would take this note
-    expect(rows(page, "History")).to_have_count(2)
+    expect(rows(page, "History")).to_have_count(4)
     review(page, "Pay", amount="7", to=payee.address)
     expect(card(page, "Move money")).to_contain_text("E186")
     press(card(page, "Open transaction"), "Finish")

@@ -10,6 +10,7 @@ from tests.page.wallet import BrowserWallet
 from tests.people import person
 
 PROOFS_MS = 20 * WAIT_MS  # the browser makes about ten
+HAS_PROVEN_LEDGER = True
 
 
 def test_one_button_frees_all_that_the_command_would(node, cluster, sign_in):
