@@ -217,13 +217,13 @@ def longest_first(items: list[pytest.Item]) -> list[pytest.Item]:
 
 
 def place(item: pytest.Item) -> tuple[int, int]:
-    """Clusters come first, then other slow tests. Quick files are mixed, alike in each run: those
-    of some folders mostly wait, and the cores would idle while all workers are there."""
+    """Clusters come first, then other slow tests. The folders are mixed, alike in each run: some
+    mostly wait and others start browsers, so all workers in one would idle or overload the cores.
+    """
     if item.get_closest_marker("cluster"):
         return 0, 0
-    if any(map(item.get_closest_marker, ("process", "long", "smoke"))):
-        return 1, 0
-    return 2, crc32(item.path.name.encode())
+    is_slow = any(map(item.get_closest_marker, ("process", "long", "smoke")))
+    return 1 if is_slow else 2, crc32(item.path.name.encode())
 
 
 def pytest_collection_finish() -> None:
