@@ -28,7 +28,7 @@ def measure(folder, earlier, seed):
     folder.mkdir(parents=True)
     environment = os.environ | {"PROTECTION_FOLDER": str(folder)}
     recording = "-p", "tests.protection.recorder", "-n", "4", "--dist", "loadgroup"
-    killing = "-p", "tests.protection.killing", *(["--earlier", earlier] if earlier else [])
+    killing = "-p", "tests.protection.killing", *([f"--earlier={earlier}"] if earlier else [])
     try:
         probes = instrument.instrument(MUTANTS, seed)
         (folder / "probes.json").write_text(json.dumps(list(map(astuple, probes))))

@@ -101,6 +101,8 @@ def find_killer(trials, mutant, seconds):
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtestloop(session):
+    if session.testsfailed:
+        raise session.Interrupted("some tests cannot be collected, so mutants would survive")
     options, measurement = session.config.option, Measurement(sharing.FOLDER)
     items = {item.nodeid: item for item in session.items}
     earlier = Measurement(options.earlier).killers if options.earlier else {}
