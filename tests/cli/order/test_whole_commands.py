@@ -11,7 +11,7 @@ import trio
 from outcry import client
 from outcry.cli.chat.terminal.commands import Commands
 from outcry.cli.chat.terminal.trading_panel import TradingPanel
-from outcry.client.faults import NotMainAccount, OrderRejected
+from outcry.client.faults import InvalidEnvelopeId, NotMainAccount, OrderRejected
 from outcry.client.synchronous import Trader
 from outcry.testing import local_node
 
@@ -165,6 +165,17 @@ def test_no_money_stays_halfway_to_an_isolated_margin(run, trader, node):
     assert trader.subaccount(16).perpetuals.margin().cash == 109_100_000
     run(f"margin remove all USD --market {PERP}")
     assert not any(one.free for one in trader.subaccount(16).balances())
+
+
+@pytest.mark.long
+def test_an_envelope_is_found_by_its_printed_id_on_any_page(trader):
+    (first,) = trader.order_history()
+    for _ in range(2):
+        trader.confirm(trader.batch([trader.order("XOM-USD", "buy", 1, 1)] * 64))
+    assert [one.order for one in trader.placed_by(first.envelope)] == [first.order]
+    assert trader.order_result(first.envelope).placed[0].order.order == first.order
+    with pytest.raises(InvalidEnvelopeId):
+        trader.order_result("mine")
 
 
 @pytest.mark.long

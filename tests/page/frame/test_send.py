@@ -26,7 +26,9 @@ def dollars(trader, address):
 
 
 def open_send(page):
-    press(dialog := open_account(page), "Send")
+    dialog = open_account(page)
+    expect(dialog).to_contain_text("This browser can trade")  # until then, Send leads to Connect
+    press(dialog, "Send")
     return dialog
 
 
