@@ -8,7 +8,6 @@ import json
 import os
 import re
 import signal
-import time
 from collections import defaultdict
 from contextlib import suppress
 
@@ -19,6 +18,7 @@ from tests.protection import sharing
 
 # isort: split
 from tests.protection.flags import chosen
+from tests.protection.recorder import processor_s
 from tests.protection.records import Measurement
 
 HANG_FACTOR, HANG_S = 3, 20  # a test hangs if it needs so many times its recorded time, and more
@@ -79,14 +79,14 @@ def _run(trials, mutant, seconds, steps):
     """Write a byte before each test, and another if it has passed."""
     chosen[0] = mutant
     signal.signal(signal.SIGALRM, signal.SIG_DFL)
-    began = time.process_time()
+    began = processor_s(is_with_programs=True)
     for (item, run), (following, _) in zip(trials, [*trials[1:], (None, None)], strict=True):
         os.write(steps, b"(")
         signal.alarm(round(HANG_FACTOR * run.seconds + HANG_S))
         if any(report.failed for report in runtestprotocol(item, False, following)):
             return
         os.write(steps, b")")
-        if time.process_time() - began > seconds:
+        if processor_s(is_with_programs=True) - began > seconds:
             return
 
 
