@@ -14,7 +14,7 @@ from outcry.client import ChatView, DeviceInUse, NoSuchGroup, Trader, Wallet
 from outcry.client.private_chat import Private
 from outcry.testing import LocalNode, local_node
 from tests.client.single_node import SingleNode, local_network, running_gateway
-from tests.waiting import until
+from tests.waiting import recorded_block, until
 
 WAIT_S = 30
 
@@ -94,6 +94,7 @@ async def test_two_people_talk_through_two_nodes_that_learn_nothing(
     ):
         alice = Person(network.url, await new_wallet(network), tmp_path)
         bob = Person(gateway, await new_wallet(network), tmp_path)
+        recorded_block(gateway, network.local.height)
         async with alice.here() as ours, bob.here() as theirs:
             room = await ours.found(name)
             await ours.invite(room, bob.wallet.address)
