@@ -27,7 +27,6 @@ def dollars(trader, address):
 
 def open_send(page):
     dialog = open_account(page)
-    expect(dialog).to_contain_text("This browser can trade")  # until then, Send leads to Connect
     press(dialog, "Send")
     return dialog
 
@@ -36,6 +35,25 @@ def review(dialog, to, amount):
     field(dialog, "To").fill(to)
     field(dialog, "Amount").fill(amount)
     press(dialog, "Review")
+
+
+def test_send_opens_once_the_account_has_loaded(page):
+    held, is_holding = [], True
+
+    def relay(link):
+        link.connect_to_server().on_message(
+            lambda text: held.append((link, text)) if is_holding else link.send(text)
+        )
+
+    page.route_web_socket("**/*", relay)
+    page.reload()
+    dialog = open_send(page)
+    expect(dialog).to_contain_text("Loading")
+    while held:
+        link, text = held.pop(0)
+        link.send(text)
+    is_holding = False
+    expect(field(dialog, "To")).to_be_visible()
 
 
 def test_a_name_is_paid_after_a_review_and_max_sends_the_rest(page, bob):

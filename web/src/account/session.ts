@@ -21,7 +21,8 @@ import { remembered } from "../app/remembered.ts";
 import { t } from "../app/texts.ts";
 
 export type AccountNews = AccountSnapshot | AccountUpdate;
-export type AccountDialog = "connect" | "account" | "deposit" | "withdraw" | "send";
+type MoneyDialog = "deposit" | "withdraw" | "send";
+export type AccountDialog = "connect" | "account" | MoneyDialog;
 
 /** What the owner has let a key do, and until when. */
 export interface Grant {
@@ -66,6 +67,9 @@ export const swapper = remembered(
   (found) => typeof found === "string",
 );
 
+/** The dialog that was asked for before a node had shown the account. */
+let awaited: MoneyDialog | null = null;
+
 /** Show the next step towards trading: a wallet, the first deposit, or a key. */
 export function askToConnect(): void {
   dialog.value = "connect";
@@ -84,6 +88,7 @@ export function askToSend(token?: number): void {
 }
 
 export function closeDialog(): void {
+  awaited = null;
   dialog.value = null;
 }
 
@@ -98,8 +103,9 @@ export function onAccount(hear: (data: AccountNews, isSnapshot: boolean) => void
   });
 }
 
-function askForMoney(kind: "deposit" | "withdraw" | "send", token: unknown): void {
+function askForMoney(kind: MoneyDialog, token?: unknown): void {
   if (typeof token === "number") chosenToken.value = token; // a click passes its event
+  awaited = wallet.value && !isContract.value && isOpened.value === null ? kind : null;
   dialog.value = wallet.value && (isOpened.value || isContract.value) ? kind : "connect";
 }
 
@@ -109,6 +115,7 @@ function begin(snapshot: AccountSnapshot): void {
   balances.value = account?.balances ?? [];
   name.value = account?.name ?? "";
   grants.value = new Map(account?.keys.map((key) => [key.key, key]));
+  if (awaited && dialog.value === "connect") askForMoney(awaited);
 }
 
 function update(news: AccountUpdate): void {
