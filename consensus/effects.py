@@ -300,10 +300,12 @@ class LinkUp:
 @dataclass(frozen=True, slots=True)
 class MarksArrived:
     """This validator's high-water marks as the others have heard them, by their places in `epoch`;
-    None of one whose release cannot tell."""
+    None of one whose release cannot tell. The vault has the blocks up to `anchored_height`, which
+    is None while that is not known."""
 
     answers: tuple[tuple[int, Marks | None], ...]
     epoch: int
+    anchored_height: int | None = 0
 
 
 @dataclass(frozen=True, slots=True)

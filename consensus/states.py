@@ -43,8 +43,8 @@ class Voice(Enum):
 class Learned(Enum):
     """The events that may change whether a validator signs."""
 
-    NOTHING_LACKS = "a quorum has answered, and the journal lacks nothing"
-    SOMETHING_LACKS = "an answer has a signature that the journal lacks"
+    NOTHING_LACKS = "a quorum has answered, and neither a signature nor a block is missing"
+    SOMETHING_LACKS = "an answer or a block has a signature that the journal lacks"
     OF_JOURNAL = "the journal's epoch begins"
     FRESH = "an epoch younger than this process begins"
 

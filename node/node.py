@@ -47,6 +47,7 @@ from outcry.node.orders.mempool.status import recorded_status
 from outcry.node.orders.unsealing.groups import Groups
 from outcry.node.rest import Waker, block_time_now
 from outcry.node.service import S, Service, service_types
+from outcry.node.settlement.anchored import tell_anchored_height
 from outcry.node.settlement.bridge import open_bridge
 from outcry.node.settlement.charging import charge_after_drop
 from outcry.node.settlement.claims import Page, claims_of
@@ -291,6 +292,8 @@ class Node:
         for name, task in self._supervised_tasks().items():
             nursery.start_soon(self.supervisor.keep, name, task)
         nursery.start_soon(self.rollups.run)
+        if self.anchor is not None:
+            nursery.start_soon(tell_anchored_height, self.anchor, self.agreement, self.replica)
         if self.role == "validator":
             self.agreement.take_gossip()
 

@@ -56,14 +56,17 @@ class Marking:
             self._newest[slot, signer] = number, what
 
     def of(self, key: bytes) -> Marks:
-        """The marks of the validator with this consensus key: what was heard, and what stands in
-        the blocks at hand, should this process have heard little so far."""
+        """The marks of the validator with this consensus key."""
         committee = self._state.committee
         place = committee.place_of(key)
-        if place is not None:
-            self.certified(self._state.safety.high_qc)
-            self.read_blocks()
-        return Marks(committee.epoch, [] if place is None else list(self._marks(place)))
+        return Marks(committee.epoch, [] if place is None else self._marks_at(place))
+
+    def _marks_at(self, place: int) -> list[Mark]:
+        """What was heard, and what stands in the blocks at hand, should this process have heard
+        little so far."""
+        self.certified(self._state.safety.high_qc)
+        self.read_blocks()
+        return list(self._marks(place))
 
     def read_blocks(self) -> None:
         """Note what stands in blocks; those that are committed are read once, for all requests."""
@@ -84,13 +87,14 @@ class Marking:
     # What others say of this validator
 
     def first_lacking(self, answers: Answers) -> Mark | None:
-        """A mark of this validator that its journal does not have."""
+        """A mark of this validator that its journal does not have, in an answer or in a block."""
         committee, place = self._state.committee, self._state.own_index
+        if place is None:
+            return None
         own = self._own()
-        for _, marks in answers:
-            if marks is None or place is None or marks.epoch != committee.epoch:
-                continue
-            mark = lacking(own, [mark for mark in marks.marks if is_signed(mark, place, committee)])
+        told = [marks.marks for _, marks in answers if marks and marks.epoch == committee.epoch]
+        for marks in [*told, self._marks_at(place)]:
+            mark = lacking(own, [mark for mark in marks if is_signed(mark, place, committee)])
             if mark is not None:
                 return mark
         return None

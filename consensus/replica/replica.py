@@ -488,7 +488,8 @@ class Replica:
         """Begin to sign, or wait for the next epoch.
 
         From: validators that were asked; they can delay this one by an epoch, and no more.
-        Checks: that their places are those of this epoch; that the journal has what they heard.
+        Checks: that their places are those of this epoch; that the journal has what they heard;
+            that the vault has no block that this validator lacks.
         Effects: at a quorum, signs from now on. If the journal lacks something, it watches.
         Source: docs/internals/consensus.md, Journal recovery.
         """
@@ -507,12 +508,20 @@ class Replica:
         if mark is not None:
             state.learn(Learned.SOMETHING_LACKS)
             return [*effects, WatchBegan(mark)]
-        if self._marking.has_quorum:
+        if self._marking.has_quorum and self._replaces_no_block(arrived.anchored_height):
             state.learn(Learned.NOTHING_LACKS)
             self._watch = None
             self._pending.append(WatchEnded())
             self._speak(now_ms)
         return effects
+
+    def _replaces_no_block(self, anchored_height: int | None) -> bool:
+        """Whether the others make blocks anyway, or the next one would be above the vault's."""
+        assert self._watch is not None
+        if self._watch.began_before(self._state.tree.tip.time_ms):
+            return True
+        certified_height = self.height_of(self._state.safety.high_qc.block)
+        return anchored_height is not None and certified_height >= anchored_height
 
     def _speak(self, now_ms: int) -> None:
         """Sign from now on, in the middle of an epoch."""

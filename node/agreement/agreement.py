@@ -122,6 +122,9 @@ class Agreement:
         self._receiver = BundleReceiver(
             p2p, self.replica, self.members, self.sync.pushed, self.driver.post
         )
+        self._check = JournalCheck(p2p, self.replica, self.members, execution, keys)
+        if not config.evm.endpoints:
+            self.anchored(0)
         self._connect_parts()
 
     def _connect_parts(self) -> None:
@@ -163,15 +166,14 @@ class Agreement:
         return {kind: self.journal.read(kind) for kind in kinds}
 
     async def run(self) -> None:
-        check = JournalCheck(self._p2p, self.replica, self.members, self._execution, self._keys)
         frames = Frames(self._p2p, self.intake, self.unsealing, self._execution)
         self._sync_server.serve()
         self._sender.serve()
-        check.serve()
+        self._check.serve()
         async with trio.open_nursery() as nursery:
             self._nursery = nursery
             nursery.start_soon(self.driver.run, self._first_effects)
-            nursery.start_soon(check.run, self.driver)
+            nursery.start_soon(self._check.run, self.driver)
             nursery.start_soon(self.sync.run)
             nursery.start_soon(self.sync.ask_strangers)
             nursery.start_soon(self._receiver.run)
@@ -287,6 +289,9 @@ class Agreement:
     def silent_from(self, epoch: int) -> None:
         self.replica.silent_from(epoch)
         self.batches.unknown_from = epoch
+
+    def anchored(self, height: int) -> None:
+        self._check.note_anchored(height)
 
     def registered(self, nodes: list[TreeNode]) -> None:
         if self.members.set is not None:

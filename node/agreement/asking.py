@@ -2,6 +2,7 @@
 
     check = JournalCheck(network, replica, members, execution, keys)
     check.serve()                                # answers others who ask the same
+    check.note_anchored(height)                  # of the vault's last rollup block
     await check.run(driver)                      # returns once a quorum has answered
 
 A journal that was restored from a backup does not know what was signed since. `consensus.marks`
@@ -59,6 +60,14 @@ class JournalCheck:
         anchor = AnchorKey(keys.anchor).public
         self._signer = keys.signer
         self._question = codec.encode(SignedWanted(keys.signing().public, [anchor]))
+        self._anchored_height: int | None = None
+        self._vault_changed = trio.Event()
+
+    def note_anchored(self, height: int) -> None:
+        """See `AgreementInterface.anchored`."""
+        if height != self._anchored_height:
+            self._anchored_height = height
+            self._vault_changed.set()
 
     def serve(self) -> None:
         """Answer other validators from now on."""
@@ -90,15 +99,17 @@ class JournalCheck:
             answers = await self._ask_all()
             heard = [marks for _, marks in answers if marks is not None]
             await self._remind(heard, is_sure=False)
-            driver.post(MarksArrived(tuple(answers), epoch))
-            await trio.sleep(ASK_PAUSE_MS / 1_000)
+            self._vault_changed = trio.Event()
+            driver.post(MarksArrived(tuple(answers), epoch, self._anchored_height))
+            with trio.move_on_after(ASK_PAUSE_MS / 1_000):
+                await self._vault_changed.wait()
             if not has_logged and trio.current_time() > began_s + LOG_AFTER_MS / 1_000:
                 has_logged = True
                 log.warning(
                     "signatures_unconfirmed",
                     answered=[self._members.name(place) for place, _ in answers],
                     meaning="this validator signs when a quorum has told what its key signed "
-                    "before",
+                    "before, and it has all blocks that the vault has",
                 )
 
         await self._remind([], is_sure=True)

@@ -100,6 +100,8 @@ class Anchor:
         self.schedule = PayoutSchedule(chain, rollups, self.disputes)
         self.is_stopped = False
         """Whether the vault has stopped for ever: it takes no rollup block any more."""
+        self.has_looked = trio.Event()
+        """Set once the vault's rollup blocks have been compared with this node's."""
 
     @property
     def chain(self) -> settlement.Chain:
@@ -115,6 +117,15 @@ class Anchor:
     def payable(self) -> int:
         """The newest rollup block by which the vault pays."""
         return self.disputes.payable
+
+    @property
+    def missing_height(self) -> int:
+        """The height of the vault's last rollup block, if this node lacks it and has no reason to
+        doubt it; otherwise 0."""
+        disputes = self.disputes
+        if disputes.foreign is None or disputes.forged or disputes.unknown > disputes.payable:
+            return 0
+        return self.committed_height
 
     async def run(self) -> None:
         """Bring rollup blocks to the chain in order, for ever. Errors: `OtherHistory`."""
@@ -175,6 +186,7 @@ class Anchor:
             self.committed_height = 0 if row is None else row.height
         else:
             self.committed_height = last.height
+        self.has_looked.set()
         if last.number != self._rollups.settled:
             await self._settle(last.number)
         self.is_stopped = is_stopped

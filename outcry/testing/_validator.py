@@ -24,6 +24,7 @@ from outcry.primitives.evm.anchors import entry_accumulator
 from outcry.testing._clock import OnDemand, VirtualClock
 
 FOLLOW_MS = 200  # a clock that follows the machine's moves this often
+START_POLL_MS = 5  # a node that starts is looked at this often
 
 
 class Validator:
@@ -35,6 +36,14 @@ class Validator:
         self._clock = clock
         self._recorded = trio.Event()
         self._turn = trio.Lock()
+
+    async def wait_for_start(self) -> None:
+        """Until the node may sign, or has found the vault ahead of its blocks."""
+        node = self.node
+        while not (
+            node.replica.progress.is_answered or (node.anchor and node.anchor.missing_height)
+        ):
+            await trio.sleep(START_POLL_MS / 1_000)
 
     async def advance(self, ms: int, step_ms: int) -> None:
         """Move the clock in steps, with fresh prices at each; until the last block is recorded."""
@@ -151,6 +160,7 @@ async def open_validator(config: Config, keys: NodeKeys, now_ms: int) -> AsyncIt
         await nursery.start(validator.follow_blocks)
         await nursery.start(node.run)
         await nursery.start(api.serve, node)
+        await validator.wait_for_start()
         nursery.start_soon(validator.make_checkpoints)
         yield validator
         nursery.cancel_scope.cancel()

@@ -147,6 +147,44 @@ def test_a_release_that_cannot_tell_counts_as_an_answer():
     assert not statistics(world).silent
 
 
+def test_after_a_blackout_a_validator_signs_only_above_the_vault():
+    world = World(4, seed=77, epoch_ms=60_000)
+    world.run_until(lambda: statistics(world).height >= 3)
+    height = statistics(world).height
+    for index in range(4):
+        world.crash(index)
+    for index in range(4):
+        world.start(index, Voice.ASKING)
+    for anchored_height, is_silent in (None, True), (height + 5, True), (height, False):
+        world.anchored_height = anchored_height
+        world.run_for(1_000)
+        assert [statistics(world, index).silent for index in range(4)] == [is_silent] * 4
+
+
+@pytest.mark.parametrize("anchored_height", [None, 10**9])
+def test_no_vault_silences_a_validator_while_the_others_make_blocks(anchored_height):
+    world = World(4, seed=79, epoch_ms=60_000)
+    world.run_for(1_000)
+    world.crash(3)
+    world.anchored_height = anchored_height
+    world.start(3, Voice.ASKING)
+    world.run_for(5_000)
+    assert not statistics(world).silent
+
+
+def test_a_validator_finds_its_lost_signatures_in_the_blocks_that_it_fetches():
+    world = World(4, seed=80, epoch_ms=60_000)
+    world.run_for(500)
+    copied = back_up(world, 3)
+    world.run_for(1_000)
+    world.crash(3)
+    restore(world, 3, copied)
+    world.drop = lambda _sender, _to, kind: kind == "marks"
+    world.start(3, Voice.ASKING)
+    world.run_for(3_000)
+    assert world.members[3].lacked
+
+
 def test_a_liar_cannot_silence_a_validator_that_starts():
     world = World(4, seed=76, epoch_ms=60_000)
     world.run_for(1_000)

@@ -58,6 +58,7 @@ class World:
         self.keys, self.committee = committee_of(count, powers, **committee)
         self.genesis = consensus.Genesis(GENESIS_CID, START_MS, self.committee, epoch_ms)
         self.random = random.Random(seed)
+        self.anchored_height = 0
         self.timing = timing or consensus.Timing()
         self.delay_ms = delay_ms
         self.now = START_MS
@@ -212,7 +213,7 @@ class World:
         asked = (m for m in self.alive() if m is not member)
         heard = [m for m in asked if not self.drop(m.index, member.index, "marks")]
         answers = tuple((m.index, m.replica.marks_of(key)) for m in heard)
-        return consensus.MarksArrived(answers, member.replica.committee.epoch)
+        return consensus.MarksArrived(answers, member.replica.committee.epoch, self.anchored_height)
 
     def _answer_chain(self, member, peer, height):
         if peer.replica is None or self.drop(peer.index, member.index, "chain"):

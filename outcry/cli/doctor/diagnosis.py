@@ -32,7 +32,7 @@ _WATCHES = (
 )
 _ASKS = (
     "signs nothing until validators with more than two thirds of the power have reported what it "
-    "signed before"
+    "signed before, and it has all blocks that the vault has"
 )
 _RUNS_ON = "leave it running: it signs again by itself"
 

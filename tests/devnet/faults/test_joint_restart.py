@@ -19,7 +19,6 @@ from tests.waiting import recorded_block
 
 pytestmark = [pytest.mark.cluster, pytest.mark.long]
 
-# Fewer copies can be so close that they vouch for each other, and go on without the gateway.
 VALIDATORS = ("v0", "v1", "v2", "v3")
 GATEWAY = "g0"
 blocking = trio.to_thread.run_sync
