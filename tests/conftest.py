@@ -25,7 +25,7 @@ import structlog
 from httpx._transports import default as _default
 from hypothesis import settings
 
-from tests.seeding.entropy import DEFAULT_SEED, SEED
+import tests.seeding.entropy
 
 # isort: split
 import tests.pure  # noqa: F401
@@ -34,7 +34,9 @@ import tests.pure  # noqa: F401
 from outcry.chat import stamps
 from outcry.primitives import keystore
 from outcry.primitives.runtime.collector import collect_rarely
+from tests.seeding.seed import DEFAULT_SEED, SEED
 from tests.sizes import sized
+from tests.waiting import PATIENCE_S
 
 pytest_plugins = [
     "outcry.testing",
@@ -68,7 +70,6 @@ EXTRAS = {
 }
 
 CLUSTERS = ("clusters 1", "clusters 2")
-NODE_READY_MS = 300_000
 MEMORY = Path("/dev/shm")  # files there are written without waiting for a disk
 MEMORY_BYTES_MIN = 4 << 30  # with less, the tests' files go where they usually go
 
@@ -297,7 +298,7 @@ def _authorities_are_read_once() -> Iterator[None]:
 def _nodes_may_start_slowly() -> Iterator[None]:
     """A node that catches up beside other clusters can need minutes before it is ready."""
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("outcry.devnet.cluster.NODE_READY_MS", NODE_READY_MS)
+        patch.setattr("outcry.devnet.cluster.NODE_READY_MS", PATIENCE_S * 1_000)
         yield
 
 

@@ -3,7 +3,7 @@
 import os
 from random import Random
 
-from tests.seeding.entropy import SEED
+from tests.seeding.seed import SEED
 
 
 def sized(small, full):

@@ -6,6 +6,7 @@ import httpx
 import trio
 
 WAIT_S = 60
+PATIENCE_S = 300  # for a real node that starts or catches up beside other clusters
 POLL_S = 0.005
 BLOCKING_POLL_S = 0.05
 

@@ -1,5 +1,6 @@
 """What tests ask the nodes of a real cluster."""
 
+import json
 from contextlib import suppress
 
 import httpx
@@ -26,6 +27,12 @@ async def metric(cluster, name, prefix):
     """The sum of the samples whose lines begin with the prefix."""
     lines = (await _request(cluster, name, "/metrics")).text.splitlines()
     return sum(float(line.rpartition(" ")[2]) for line in lines if line.startswith(prefix))
+
+
+def events(cluster, name):
+    """All that a node has logged."""
+    lines = cluster.log(name).read_text().splitlines()
+    return [json.loads(line) for line in lines if line.startswith("{")]
 
 
 async def wait_for(cluster, name, condition):

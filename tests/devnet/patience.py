@@ -5,10 +5,10 @@ from contextlib import contextmanager
 import pytest
 
 from outcry.devnet.lab.chaos import audit, injection, orders, run, watching
+from tests.waiting import PATIENCE_S
 
 # In short epochs a validator that is slow to restart is jailed, and does not vote again.
 ENDLESS_EPOCH_MS = 3_600_000
-PATIENCE_S = 300.0
 DEADLINES = (
     (audit, "AGREE_S_MAX"),
     (audit, "CHECKPOINT_S_MAX"),

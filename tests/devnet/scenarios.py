@@ -15,6 +15,10 @@ POLL_S = 0.2
 ETH = "ETH-PERP"
 
 
+def quiet(_message):
+    """Takes the progress that a step would print."""
+
+
 async def until(ask, condition=bool):
     """What `ask` returns once it is as wanted."""
     found = None

@@ -1,33 +1,16 @@
 """A real node comes back from a long absence by a snapshot."""
 
-import json
-
-import httpx
 import pytest
 
 from outcry.node.genesis.document import load_genesis
 from outcry.node.tables import feature_tables
 from outcry.storage import Index, SnapshotFolder
+from tests.devnet.nodes import events
 from tests.devnet.scenarios import until
 from tests.waiting import recorded_block, wait_until
 
 pytestmark = pytest.mark.cluster
 EPOCH_S = 10
-
-
-def quiet(_message):
-    pass
-
-
-def events(cluster, name):
-    """The names of all that a node has logged."""
-    for line in cluster.log(name).read_text().splitlines():
-        if line.startswith("{"):
-            yield json.loads(line)
-
-
-def get(cluster, name, path):
-    return httpx.get(f"{cluster.node(name).api}/v1/{path}", trust_env=False, timeout=20).json()
 
 
 async def test_a_running_gateway_takes_a_snapshot_if_its_peer_has_pruned(outcry_clusters):

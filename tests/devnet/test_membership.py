@@ -18,7 +18,7 @@ from outcry.devnet.membership import (
 )
 from outcry.node.genesis.document import load_genesis
 from tests.devnet.nodes import assert_one_history, wait_for
-from tests.devnet.test_joining import quiet
+from tests.devnet.scenarios import quiet
 from tests.devnet.test_settlement import come_and_go
 from tests.waiting import wait_until
 

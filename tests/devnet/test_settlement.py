@@ -11,16 +11,12 @@ from outcry.client import Trader, Wallet
 from outcry.devnet import processes
 from outcry.devnet.membership import rotate_keys
 from outcry.settlement import evm_command, wait_ready
+from tests.devnet.nodes import get
 from tests.devnet.scenarios import funded, until
 
 pytestmark = pytest.mark.cluster
 EPOCH_S = 10
 PATIENCE_S = 120
-
-
-async def get(cluster, name, path):
-    async with httpx.AsyncClient(trust_env=False, timeout=20) as http:
-        return (await http.get(f"{cluster.node(name).api}{path}")).json()
 
 
 async def wait_cut(cluster, name, least):

@@ -18,8 +18,8 @@ from tests.protection import sharing
 
 # isort: split
 from tests.protection.flags import chosen
-from tests.protection.recorder import processor_s
 from tests.protection.records import Measurement
+from tests.protection.usage import processor_s
 
 HANG_FACTOR, HANG_S = 3, 20  # a test hangs if it needs so many times its recorded time, and more
 

@@ -8,25 +8,16 @@ import os
 import time
 import zlib
 from base64 import b64encode
-from contextlib import suppress
 
-import psutil
 import pytest
 
 from tests.protection import sharing
 
 # isort: split
 from tests.protection.flags import reached
+from tests.protection.usage import processor_s
 
 _failed = set()
-
-
-def processor_s(is_with_programs):
-    total = sum(os.times()[:4])
-    for child in psutil.Process().children(recursive=True) if is_with_programs else ():
-        with suppress(psutil.Error):
-            total += sum(child.cpu_times()[:4])
-    return total
 
 
 def note(test, **fields):

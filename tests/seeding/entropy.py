@@ -19,9 +19,7 @@ from functools import cache
 
 from trio._core._run import _r as scheduler
 
-VARIABLE = "OUTCRY_TEST_SEED"
-DEFAULT_SEED = "0"
-SEED = os.environ.get(VARIABLE) or DEFAULT_SEED
+from tests.seeding.seed import SEED
 
 _system_urandom = os.urandom
 _process = os.getpid()

@@ -5,7 +5,8 @@ from collections.abc import Generator
 
 import pytest
 
-from tests.seeding.entropy import DEFAULT_SEED, SEED, VARIABLE, seeded
+from tests.seeding.entropy import seeded
+from tests.seeding.seed import DEFAULT_SEED, SEED, VARIABLE
 
 
 @pytest.hookimpl(tryfirst=True)

@@ -17,7 +17,8 @@ from nacl.public import PrivateKey
 from outcry.client import Wallet
 from outcry.node.keys import create_keys
 from tests.seeding import entropy
-from tests.seeding.entropy import VARIABLE, seeded
+from tests.seeding.entropy import seeded
+from tests.seeding.seed import VARIABLE
 
 SOURCES = {
     "secrets": secrets.token_bytes,

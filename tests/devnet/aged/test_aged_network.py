@@ -19,7 +19,8 @@ from outcry.devnet.plan import Plan
 from outcry.node.genesis.document import load_genesis
 from outcry.node.sync.snapshots.contents import load
 from outcry.storage import SnapshotFolder
-from tests.devnet.test_joining import events, get, quiet
+from tests.devnet.nodes import events, get
+from tests.devnet.scenarios import quiet
 from tests.devnet.test_settlement import come_and_go
 from tests.waiting import recorded_block, wait_until
 
@@ -57,7 +58,7 @@ def test_a_day_old_copy_trades_restarts_pays_out_and_lets_a_node_join(tmp_path):
         assert len({recorded_block(one.api, height)["root"] for one in cluster.state.nodes}) == 1
 
         def are_markets_open():
-            markets = get(cluster, "g0", "perpetuals")["markets"]
+            markets = trio.run(get, cluster, "g0", "/v1/perpetuals")["markets"]
             return all(one["open_interest"] and one["state"] == "good" for one in markets)
 
         wait_until(are_markets_open)

@@ -1,9 +1,7 @@
 """Attesters on real processes answer checks, keep files, and earn."""
 
 import os
-import re
 
-import httpx
 import pytest
 import trio
 
@@ -11,6 +9,7 @@ from outcry.client import Trader, Wallet
 from outcry.devnet.attesters import add_attesters, attester_names
 from outcry.devnet.creation import STAKE_TOKEN, make_node
 from outcry.devnet.membership import node_keys
+from tests.devnet.nodes import metric
 from tests.settlement.house_signer import House, serving
 from tests.sizes import sized
 
@@ -26,12 +25,6 @@ async def eventually(ask, condition=bool):
         while not condition(found := await ask()):
             await trio.sleep(1)
     return found
-
-
-async def metric(node, name):
-    async with httpx.AsyncClient(trust_env=False, timeout=60, verify=False) as http:
-        text = (await http.get(f"{node.api}/metrics")).raise_for_status().text
-    return float(re.search(rf"^outcry_{name} (\S+)", text, re.M)[1])
 
 
 @pytest.fixture
@@ -55,14 +48,17 @@ async def lease_files(trader, path):
         await trader.confirm(await trader.leases.lease_file(file, 7_200))
 
 
-async def earn(viewer, node):
+async def earn(cluster, viewer, node):
     """Wait until an attester has passed one more check, and is paid after that."""
 
     async def free():
         return (await viewer.account(bytes.fromhex(node.evm_address[2:]))).free(STAKE_TOKEN)
 
-    passed = await metric(node, "checks_passed_total")
-    await eventually(lambda: metric(node, "checks_passed_total"), lambda now: now > passed)
+    def checks_passed():
+        return metric(cluster, node.name, "outcry_checks_passed_total ")
+
+    passed = await checks_passed()
+    await eventually(checks_passed, lambda now: now > passed)
     before = await free()
     await eventually(free, lambda now: now > before)
 
@@ -75,7 +71,7 @@ async def test_attesters_earn_and_keep_files(cluster, tmp_path):
         attesters = [cluster.node(name) for name in attester_names(ATTESTERS)]
         async with trio.open_nursery() as nursery:
             for node in attesters:
-                nursery.start_soon(earn, trader, node)
+                nursery.start_soon(earn, cluster, trader, node)
         assert len((await trader.validators()).in_force) == VOTERS
 
         found = await eventually(trader.leases, lambda now: any(x.attesters for x in now.leases))

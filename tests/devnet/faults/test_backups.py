@@ -10,7 +10,7 @@ import trio
 
 from outcry.devnet.load import LoadPlan
 from outcry.node.genesis.document import load_genesis
-from tests.devnet.faults.test_failures import metric, status
+from tests.devnet.nodes import metric, status
 from tests.devnet.scenarios import start_load, until
 from tests.sizes import sized
 

@@ -7,7 +7,7 @@ import pytest
 import trio
 
 from outcry.client import Trader, Wallet
-from tests.devnet.test_joining import events, get
+from tests.devnet.nodes import events, status
 from tests.waiting import recorded_block, wait_until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.usefixtures("two_processes")]
@@ -40,7 +40,7 @@ def test_votes_go_on_without_execution_and_a_node_ends_with_its_agreement(outcry
     trio.run(trade_while_one_does_not_execute, cluster)
     assert_catches_up(cluster, "v1")
 
-    wait_until(lambda: get(cluster, "v0", "status")["epoch"] > 2)
+    wait_until(lambda: trio.run(status, cluster, "v0")["epoch"] > 2)
     assert_catches_up(cluster, "v1")
     cluster.kill_child("v1", 0)
     assert cluster.stopped() == ["v1"]
