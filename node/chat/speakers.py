@@ -12,13 +12,13 @@ from outcry.exchange import Exchange
 from outcry.exchange.envelope import Scope
 from outcry.exchange.types.genesis import Market
 from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.text.intervals import HOUR_MS
 from outcry.storage import Index, KeyRow, RoomRow
 
 POSTS_PER_MINUTE: Final = 6  # of an account whose owner never traded and has no stake
 POSTS_PER_MINUTE_KNOWN: Final = 30  # of others
 MARKET_ROOMS_ITEMS_MAX: Final = 256  # later spot markets have no rooms: it has room for others
 KEYS_ITEMS_MAX: Final = 10_000  # remembered; of what was used longest ago the index is asked again
-_HOUR_MS: Final = 3_600_000
 _CHAT: Final = int(Scope.CHAT)  # the operators of flags are slow
 
 
@@ -129,4 +129,4 @@ class Speakers:
 
 
 def _rules(room: RoomRow) -> RoomRules:
-    return RoomRules(room.since_ms, room.slow_ms, room.keep_hours * _HOUR_MS)
+    return RoomRules(room.since_ms, room.slow_ms, room.keep_hours * HOUR_MS)

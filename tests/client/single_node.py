@@ -37,6 +37,7 @@ from outcry.node.genesis.document import save_genesis
 from outcry.node.keys import create_keys, save_keys
 from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.primitives.runtime.durable import replace_file
+from outcry.primitives.text.intervals import HOUR_MS
 from outcry.settlement import Deployer, Deployment, TokenDeployment, TokenPlan, dev_key
 from outcry.settlement.evm import local_chain
 from outcry.testing import LocalNode
@@ -45,7 +46,6 @@ from tests.genesis import deploy_vault, live_genesis
 ROOT = Path(__file__).parents[2]
 CHAIN_ID = 31_337
 START_MS_MAX = 60_000
-HOUR_MS = 3_600_000
 GAS_WEI = 10**18
 PLANS = [TokenPlan("USD", "Test dollar", 6, 100), TokenPlan("BTC", "Test coin", 18, 10**12)]
 VOID_BOND = 100  # units of either token

@@ -4,9 +4,9 @@ import pytest
 
 from outcry.consensus import ChainArrived, Replica
 from outcry.consensus.replica.clocks import SPAN_MS, Clocks
+from outcry.primitives.text.intervals import HOUR_MS
 from tests.consensus.world import World
 
-HOUR_MS = 3_600_000
 NEAR_MS = 50  # links take up to 8 ms in these worlds, and wait for their turn
 
 

@@ -14,8 +14,8 @@ from outcry.devnet.lab.elections.chain import STAKE, Chain, keys_of
 from outcry.exchange.types.network import FIRST_EPOCH
 from outcry.features.staking.types.actions import Join, Leave, Unjail
 from outcry.features.staking.types.ballots import CHOICES_ITEMS_MAX, SetBallot
+from outcry.primitives.text.intervals import HOUR_MS
 
-HOUR_MS = 3_600_000
 FOUNDERS = 5
 CHURN_PERCENT = 25  # of all validators are replaced in a run, whatever its length
 BALLOT_DAYS = 90  # the mean time after which an operator chooses again

@@ -7,8 +7,7 @@ from outcry.exchange.work.allowance import SCALE
 from outcry.exchange.work.allowances import Allowances
 from outcry.node.api.route import Call
 from outcry.node.api.texts import unhexed
-
-_HOUR_MS = 3_600_000
+from outcry.primitives.text.intervals import HOUR_MS
 
 
 async def read_allowance(call: Call[AccountQuery, Nothing]) -> AllowanceView:
@@ -23,5 +22,5 @@ async def read_allowance(call: Call[AccountQuery, Nothing]) -> AllowanceView:
         is_enforced=True,
         available=allowance.available(exchange.time_ms),
         size=allowance.size,
-        refill_per_hour=allowance.refill(_HOUR_MS) // SCALE,
+        refill_per_hour=allowance.refill(HOUR_MS) // SCALE,
     )

@@ -8,6 +8,7 @@ from dataclasses import replace
 
 from outcry.exchange import BlockInput, BlockResult, Exchange, Refused, Void
 from outcry.exchange.money.conservation import DAY_MS
+from outcry.primitives.text.intervals import HOUR_MS
 from tests.all_features.blocks import Blocks
 from tests.all_features.findings import Finding, Outcome
 from tests.all_features.history import History, started
@@ -16,7 +17,7 @@ from tests.all_features.profit.exits import ExitTrial
 from tests.all_features.profit.gains import Losses, Payments
 from tests.all_features.profit.honest import ROLES, has_deep_book
 from tests.all_features.profit.owners import Owners, ProfitDraw, Script
-from tests.all_features.profit.setting import HOUR_MS, profit_scenario
+from tests.all_features.profit.setting import profit_scenario
 from tests.all_features.profit.strategies import STRATEGIES
 from tests.all_features.scenario import USD, XOM, Scenario
 from tests.all_features.traffic import Transaction

@@ -8,18 +8,10 @@ from outcry.features.amm.types.actions import AddLiquidity, SetCover
 from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.types import actions as shop
 from outcry.features.staking.types.delegation import Delegate, Unbond
+from outcry.primitives.text.intervals import HOUR_MS
 from tests.all_features.profit.outcomes import bookmaker, forecaster
 from tests.all_features.profit.owners import Owners, Script
-from tests.all_features.profit.setting import (
-    COIN,
-    COIN_LOTS,
-    DEEP,
-    DOLLAR,
-    HOUR_MS,
-    PAR,
-    WATCHED,
-    bound_at,
-)
+from tests.all_features.profit.setting import COIN, COIN_LOTS, DEEP, DOLLAR, PAR, WATCHED, bound_at
 from tests.all_features.scenario import OWNERS
 from tests.exchange.world import buy, place, sell
 from tests.features.marketplace.rules.world import terms

@@ -32,7 +32,6 @@ COIN_LOTS = COIN // STANDARD.lot_units
 PAR = 10_000  # the outside price of XOM in ticks, which is one dollar
 INDEXES = {"BTC-PERP": 500_000, "ETH-PERP": 250_000, "XOM-PERP": PAR}
 SPACING = 60  # of the bounds in a pool with the usual fee
-HOUR_MS = 3_600_000
 RANDOM_DOLLARS = 10_000  # that a random trader deposits in each token
 
 CAPACITIES = re.compile(

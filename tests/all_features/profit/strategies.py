@@ -19,6 +19,7 @@ from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.types import actions as shop
 from outcry.features.pricing.types.actions import BuySubscription
 from outcry.primitives.liquidity.arithmetic import POOL_TICKS_MAX
+from outcry.primitives.text.intervals import HOUR_MS
 from tests.all_features.actions import ACTIONS
 from tests.all_features.profit import outcomes
 from tests.all_features.profit.honest import ASK, BID, IOC
@@ -28,7 +29,6 @@ from tests.all_features.profit.setting import (
     COIN_LOTS,
     DEEP,
     DOLLAR,
-    HOUR_MS,
     PAR,
     QUIET,
     SPACING,

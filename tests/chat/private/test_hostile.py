@@ -30,7 +30,8 @@ from outcry.chat.private.shapes import Card, Invitation, Keys, Letter, Note, Pay
 from outcry.chat.sealed import AdmittedSealed
 from outcry.primitives import codec, ed25519
 from outcry.primitives.ipfs.cid import cid_of
-from tests.chat.private.world import DAY_MS, HOUR_MS, NETWORK, Phone, World, changed
+from outcry.primitives.text.intervals import HOUR_MS
+from tests.chat.private.world import DAY_MS, NETWORK, Phone, World, changed
 
 
 @pytest.fixture

@@ -20,7 +20,6 @@ from outcry.primitives.ipfs.cid import cid_of
 NETWORK = b"n" * 32
 START_MS = 1_800_000_000_000
 MINUTE_MS = 60_000
-HOUR_MS = 60 * MINUTE_MS
 DAY_MS = 86_400_000
 
 

@@ -10,11 +10,12 @@ from outcry.consensus.participation import Tally
 from outcry.devnet.faults import ParticipationFailed
 from outcry.devnet.lab.elections import Settings, simulate
 from outcry.devnet.lab.elections.chain import STAKE, Chain, keys_of
-from outcry.devnet.lab.elections.population import HOUR_MS, Profile
+from outcry.devnet.lab.elections.population import Profile
 from outcry.devnet.lab.elections.report import CHEATS
 from outcry.features.staking.rules.checks import Checks
 from outcry.features.staking.types.actions import Join
 from outcry.features.staking.types.ballots import SetBallot
+from outcry.primitives.text.intervals import HOUR_MS
 
 SMALL = ["--elections", "100", "--seats", "16", "--days", "3"]
 

@@ -20,7 +20,8 @@ from outcry.exchange.types.events import Withdrawn
 from outcry.exchange.types.pauses import Paused, Resumed
 from outcry.exchange.types.resolutions import Resume, Suspend
 from outcry.exchange.types.scopes import SCOPE_ALL
-from outcry.features.staking.rules.pause_votes import HOUR_MS, PauseVotes
+from outcry.features.staking.rules.pause_votes import PauseVotes
+from outcry.primitives.text.intervals import HOUR_MS
 from tests.exchange.perpetual_world import of
 from tests.exchange.recovering import plant, plant_fatal_price
 from tests.exchange.test_recovery import FATAL_PRICE, SECOND, TRANSFER, Governed, Network

@@ -16,12 +16,12 @@ from outcry.features.staking.types import events
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
 from outcry.features.staking.types.delegation import FeesForfeited
 from outcry.primitives.election.scores import SCORE_ONE
+from outcry.primitives.text.intervals import HOUR_MS
 from tests.exchange.staking.staking_world import STAKE_MIN, StakingWorld, make_keys
 from tests.exchange.world import BASE, FEES, NETWORK, QUOTE, Trader, buy, sell
 
 PPM = 1_000_000
 TRADERS = st.integers(0, 7)
-HOUR_MS = 3_600_000
 YEAR_MS = 365 * 24 * HOUR_MS
 RESERVE, POOL = reserve_address(NETWORK), pool_address(NETWORK)
 

@@ -17,10 +17,10 @@ from outcry.features.feeds.types.actions import (
 from outcry.features.feeds.types.errors import UnknownFeed
 from outcry.features.feeds.types.records import VALUE_UNITS_MAX
 from outcry.primitives import codec, merkle
+from outcry.primitives.text.intervals import HOUR_MS
 from tests.exchange.world import NETWORK, restored
 from tests.features.feeds.world import MATCH, RAIN, SILENT, FeedWorld
 
-HOUR_MS = 3_600_000
 REAL = replace(RAIN, deadline_ms=RAIN.at_ms + HOUR_MS, extension_ms=HOUR_MS)
 
 

@@ -15,11 +15,10 @@ from outcry.features.feeds.types.actions import VoidFeeds
 from outcry.features.outcomes.rules.markets import OutcomeMarket
 from outcry.features.outcomes.types.actions import CancelOutcome, OpenIndexOutcome, OpenOutcome
 from outcry.features.outcomes.types.errors import OutcomeClosed, OutcomeRefused
+from outcry.primitives.text.intervals import HOUR_MS
 from tests.exchange.world import QUOTE, restored
 from tests.features.feeds.world import BTC, DOLLAR, RAIN
 from tests.features.outcomes.world import CENT, OutcomeWorld, buy, move, sell
-
-HOUR_MS = 3_600_000
 
 
 @pytest.fixture

@@ -9,9 +9,10 @@ from outcry.exchange.types.genesis import Market
 from outcry.exchange.types.service_prices import DOLLAR
 from outcry.features.amm.rules import Amm
 from outcry.features.amm.types.actions import RemoveLiquidity
-from outcry.features.pricing.rules.reference_prices import HOUR_MS, HOURS, ReferencePrices
+from outcry.features.pricing.rules.reference_prices import HOURS, ReferencePrices
 from outcry.primitives.liquidity.arithmetic import Q96, root_of, tick_at
 from outcry.primitives.sections import Section, encode
+from outcry.primitives.text.intervals import HOUR_MS
 from tests.exchange import perpetual_world
 from tests.exchange.world import World, buy, codes, restored, sell
 from tests.features.amm.rules.world import add, fills, take

@@ -9,11 +9,12 @@ from outcry.exchange.types.service_prices import DOLLAR, GB, MONTH_MS, ServicePr
 from outcry.features.leases.types import EndLease, Lease, LeaseDiffers, LeasesFull
 from outcry.features.marketplace.types.terms import DAY_MS
 from outcry.features.pricing.rules import DownloadCredits, Pricing, downloads
-from outcry.features.pricing.rules.reference_prices import HOUR_MS, HOURS
+from outcry.features.pricing.rules.reference_prices import HOURS
 from outcry.features.pricing.types.actions import BuyDownloads, BuyLease, BuySubscription
 from outcry.features.pricing.types.errors import FeeAboveBound, ServiceRefused
 from outcry.node.execution.fee_shares import fee_shares, fee_totals
 from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.text.intervals import HOUR_MS
 from tests.exchange.staking.staking_world import FUNDS
 from tests.exchange.world import buy, make_genesis, restored, sell
 from tests.features.marketplace.rules.world import PRICE, USD, XOM, Shop, file

@@ -12,11 +12,11 @@ from msgspec.structs import replace
 
 from outcry.node.genesis.document import save_genesis
 from outcry.node.keys import save_keys
+from outcry.primitives.text.intervals import HOUR_MS
 from tests.node.alone import CONFIG, genesis_of
 from tests.node.validators.rotating import OLD, SCRYPT_N, SECRET
 from tests.waiting import WAIT_S, wait_until
 
-HOUR_MS = 3_600_000
 # Runs a node whose wall clock is an hour behind for as long as the file `slow` exists.
 PROGRAM = """
 import os, runpy, time

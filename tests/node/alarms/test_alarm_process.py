@@ -18,7 +18,8 @@ from outcry.node.creation import write_config
 from outcry.node.genesis.document import save_genesis
 from outcry.node.keys import save_keys
 from outcry.primitives.evm.guard import ValidatorTree
-from tests.client.single_node import GAS_WEI, HOUR_MS
+from outcry.primitives.text.intervals import HOUR_MS
+from tests.client.single_node import GAS_WEI
 from tests.node.alarms.scene import Scene
 from tests.node.signing_house import GENESIS, KEYS
 from tests.settlement.guard.bench import WINDOW_S

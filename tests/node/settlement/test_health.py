@@ -13,10 +13,11 @@ from outcry.client.synchronous import Trader
 from outcry.node.config import EvmSection, load_config
 from outcry.node.creation import write_config
 from outcry.node.settlement import health
+from outcry.primitives.text.intervals import HOUR_MS
 from outcry.settlement import Chain, TokenDeployment
 from outcry.settlement.evm import local_chain
 from outcry.testing import LocalNode
-from tests.client.single_node import HOUR_MS, PLANS, _found
+from tests.client.single_node import PLANS, _found
 from tests.node.settlement.issuer import Issuer
 from tests.waiting import wait_until
 

@@ -3,7 +3,8 @@
 from dataclasses import dataclass, field
 from typing import Final
 
-HOUR_MS: Final = 3_600_000
+from outcry.primitives.text.intervals import HOUR_MS
+
 HOURS: Final = 24
 
 

@@ -15,11 +15,11 @@ from typing import Final, NamedTuple
 import msgspec
 
 from outcry.features.feeds.lib.reader import FeedReader, ValueMissing, exact, shaped, time_ms
+from outcry.primitives.text.intervals import HOUR_MS
 
 PERIOD_HOURS_MAX: Final = 168  # a longer period is refused with E316
 SIMULATED_TENTHS: Final = range(101, 301)  # of a degree; half of them are above 20 degrees
 
-_HOUR_MS: Final = 3_600_000
 _OBSERVED: Final = ("current", "historical")
 
 
@@ -34,10 +34,10 @@ _ELEMENTS: Final = {
     "temperature": _Element("°C", 0),
     "pressure_msl": _Element("hPa", 0),
     "relative_humidity": _Element("%", 0),
-    "precipitation": _Element("mm", _HOUR_MS),
-    "sunshine": _Element("min", _HOUR_MS),
-    "wind_speed": _Element("km/h", _HOUR_MS),
-    "wind_gust_speed": _Element("km/h", _HOUR_MS),
+    "precipitation": _Element("mm", HOUR_MS),
+    "sunshine": _Element("min", HOUR_MS),
+    "wind_speed": _Element("km/h", HOUR_MS),
+    "wind_gust_speed": _Element("km/h", HOUR_MS),
 }
 _AGGREGATES: Final[dict[str, Callable[[list[Fraction]], Fraction | int]]] = {
     "sum": sum,
@@ -74,15 +74,15 @@ class WeatherReader(FeedReader):
         self._require(hours <= PERIOD_HOURS_MAX, f"can cover at most {PERIOD_HOURS_MAX} hours")
         forms = "|".join(_AGGREGATES), " or ".join(_AGGREGATES)
         self._aggregate = self._take("aggregate", *forms, "sum" if hours == 1 else None)
-        self._times_ms = [self.terms.at_ms - hour * _HOUR_MS for hour in reversed(range(hours))]
+        self._times_ms = [self.terms.at_ms - hour * HOUR_MS for hour in reversed(range(hours))]
         unit = _ELEMENTS[self._element].unit
         self._require(not self.terms.choices, "is a number, and cannot have choices")
         self._require(self.terms.unit == unit, f"needs the unit {unit}")
 
     def check_times(self) -> None:
-        self._require(self.terms.at_ms % _HOUR_MS == 0, "needs a full hour as its time")
+        self._require(self.terms.at_ms % HOUR_MS == 0, "needs a full hour as its time")
         self._require(
-            self.terms.closes_ms <= self._times_ms[0] - _HOUR_MS,
+            self.terms.closes_ms <= self._times_ms[0] - HOUR_MS,
             f"has to close at least {len(self._times_ms)} h before its time",
         )
 

@@ -33,9 +33,9 @@ from outcry.features.perpetuals.rules.feature import UPDATE_MS, Perpetuals
 from outcry.features.perpetuals.rules.oracle import GOOD, Oracle, median
 from outcry.primitives.codec import AMOUNT_MAX, Record, Unsigned
 from outcry.primitives.sections import Form, Section, decode, encode
+from outcry.primitives.text.intervals import HOUR_MS
 
 HOURS: Final = 25
-HOUR_MS: Final = 3_600_000
 CENT: Final = DOLLAR // 100
 PERIOD_MICRODOLLARS_MIN: Final = 1_000 * DOLLAR  # with less weight, a period lasts another hour
 WEIGHT_PER_FEE: Final = 1_000  # a fee in dollars vouches for as much as it would pay for at 0.1%

@@ -1,7 +1,6 @@
 """Resolutions that pause a part of the exchange for a limited time."""
 
 from collections.abc import Iterator
-from typing import Final
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER, NOW
@@ -14,8 +13,7 @@ from outcry.exchange.types.resolutions import MotionRefused, Suspend
 from outcry.exchange.types.scopes import Scope
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form
-
-HOUR_MS: Final = 3_600_000
+from outcry.primitives.text.intervals import HOUR_MS
 
 
 class PauseVotesRecord(Record):

@@ -3,9 +3,10 @@
 import pytest
 
 from outcry.exchange.types.actions import CloseAccount, Side
-from outcry.features.amm.rules.mean import HOUR_MS, MeanTick
+from outcry.features.amm.rules.mean import MeanTick
 from outcry.features.amm.types.actions import Collect, FundReward, RemoveLiquidity, SetCover
 from outcry.features.amm.types.terms import BASELINE_MS, COVER_MS, DAY_MS, SPONSORS_MAX
+from outcry.primitives.text.intervals import HOUR_MS
 from tests.exchange.world import restored
 from tests.features.amm.rules.world import (
     DEPOSIT,
