@@ -2,6 +2,7 @@
 
 import {
   nullIfAbsent,
+  type OutcomeOrderView,
   type OutcomePositionView,
   type OutcomeTradeView,
   type OutcomeView,
@@ -30,16 +31,18 @@ interface Props {
   outcome: string;
   terms: Terms;
   positions: OutcomePositionView[];
+  orders: OutcomeOrderView[];
   /** Shown below the ticket. */
   children: ComponentChildren;
 }
 
-export function Market({ outcome, terms, positions, children }: Props) {
+export function Market({ outcome, terms, positions, orders, children }: Props) {
   const loading = useLoaded(() => readMarket(outcome).catch(nullIfAbsent), [], REFRESH);
   const show = (found: typeof loading.value) => {
     if (!found) return <p class="card empty">{t("outcomes.unknown")}</p>;
     const { view, book } = found;
     const position = positions.find(({ market }) => market.outcome === view.outcome);
+    const resting = orders.filter((order) => order.outcome === view.outcome);
     return (
       <>
         <h1>
@@ -48,7 +51,7 @@ export function Market({ outcome, terms, positions, children }: Props) {
         <Problem text={loading.error ? t("outcomes.stale") : ""} />
         <Summary {...view} />
         {book ? (
-          <Trading view={view} book={book} terms={terms} position={position} />
+          <Trading view={view} book={book} terms={terms} position={position} orders={resting} />
         ) : (
           <Result view={view} terms={terms} />
         )}

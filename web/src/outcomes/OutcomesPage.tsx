@@ -79,6 +79,7 @@ function Outcomes({ terms }: { terms: Terms }) {
           outcome={outcome}
           terms={terms}
           positions={own.value?.positions ?? []}
+          orders={own.value?.orders ?? []}
         >
           {account}
         </Market>

@@ -6,6 +6,7 @@ import {
   type OutcomeAnswer,
   type OutcomeBookView,
   type OutcomeOrder,
+  type OutcomeOrderView,
   type OutcomePositionView,
   type OutcomeView,
   placeOutcome,
@@ -21,6 +22,7 @@ import { Card, Facts } from "../ui/Report.tsx";
 import { type Column, Table } from "../ui/Table.tsx";
 import {
   ANSWERS,
+  bestOffer,
   bookOf,
   countIn,
   type Level,
@@ -48,6 +50,8 @@ interface Props {
   book: OutcomeBookView;
   terms: Terms;
   position: OutcomePositionView | undefined;
+  /** The account's, in this market. */
+  orders: OutcomeOrderView[];
 }
 
 interface Editing {
@@ -58,8 +62,8 @@ interface Editing {
 export function Trading(props: Props) {
   // The price is only set by the trader's own choices, so it cannot move just before a click.
   const atBest = (side: Side, answer: OutcomeAnswer) => {
-    const [best] = bookOf(answer, props.book)[side === "buy" ? "asks" : "bids"];
-    return { side, answer, price: best ? priceText(best.price) : "" };
+    const best = bestOffer(side, answer, props.book, props.orders);
+    return { side, answer, price: best ? priceText(best) : "" };
   };
   const [draft, setDraft] = useState<Draft>({ ...atBest("buy", "yes"), size: "", lifetime: "gtc" });
   const change: Editing["change"] = (changes) => setDraft((before) => ({ ...before, ...changes }));

@@ -1,12 +1,28 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { bookOf, countIn, sumsOf, thresholdIn } from "./contracts.ts";
+import type { OutcomeBookView } from "@outcry/protocol";
+import { bestOffer, bookOf, countIn, sumsOf, thresholdIn } from "./contracts.ts";
 
 test("an ask for Yes is a bid for No", () => {
   assert.deepEqual(bookOf("no", { bids: [[55, 3]], asks: [[60, 7]] }), {
     bids: [{ price: 40, size: 7 }],
     asks: [{ price: 45, size: 3 }],
   });
+});
+
+test("the best offer is somebody else's", () => {
+  const book: OutcomeBookView = {
+    bids: [
+      [55, 3],
+      [50, 4],
+    ],
+    asks: [],
+  };
+  const saleOfNo = (remaining: number) => [{ answer: "no" as const, price: 45, remaining }];
+  assert.equal(bestOffer("sell", "yes", book, saleOfNo(2)), 55);
+  assert.equal(bestOffer("sell", "yes", book, saleOfNo(3)), 50);
+  assert.equal(bestOffer("buy", "no", book, saleOfNo(3)), 50);
+  assert.equal(bestOffer("buy", "yes", book, []), undefined);
 });
 
 test("the fee is rounded up, and a post-only order has none", () => {

@@ -5,8 +5,10 @@ import {
   type OutcomeAnswer,
   type OutcomeBookView,
   type OutcomeOrder,
+  type OutcomeOrderView,
   type OutcomeTermsView,
   parseUnits,
+  type Side,
   type Token,
   type Units,
 } from "@outcry/protocol";
@@ -34,6 +36,21 @@ export function bookOf(answer: OutcomeAnswer, { bids, asks }: OutcomeBookView) {
   return answer === "yes"
     ? { bids: levels(bids), asks: levels(asks) }
     : { bids: levels(asks), asks: levels(bids) };
+}
+
+/** The best price at which somebody else would trade with this side; `own` are of this market. */
+export function bestOffer(
+  side: Side,
+  answer: OutcomeAnswer,
+  book: OutcomeBookView,
+  own: Pick<OutcomeOrderView, "answer" | "price" | "remaining">[],
+): number | undefined {
+  const ownSize = ({ price }: Level) =>
+    own
+      .filter((order) => ticksOf(order.answer, order.price) === ticksOf(answer, price))
+      .reduce((sum, { remaining }) => sum + Number(remaining), 0);
+  const levels = bookOf(answer, book)[side === "buy" ? "asks" : "bids"];
+  return levels.find((level) => Number(level.size) > ownSize(level))?.price;
 }
 
 /** In units: an order's value at its limit, its highest fee, and its contracts' full payout. */
