@@ -3,7 +3,7 @@
 # ruff: noqa: ARG001  # a clock takes effect only as an argument
 
 from contextlib import asynccontextmanager
-from unittest.mock import AsyncMock, Mock, call
+from unittest.mock import AsyncMock, Mock
 
 import pytest
 import trio
@@ -176,4 +176,5 @@ async def test_envelopes_that_only_wait_to_be_verified_are_not_fetched(autojump_
         wanted = *under_way, *push(line, 2, 2), *absent
         await Agreement._fetch_missing(node, FetchEnvelopes(wanted, (1, 2)))
         nursery.cancel_scope.cancel()
-    assert fetch.await_args_list == [call(FetchEnvelopes(absent, (1, 2)))] * len(absent)
+    fetched = [one.args for one in fetch.await_args_list]
+    assert fetched == [(FetchEnvelopes(absent, (1, 2)),)] * len(absent)
