@@ -44,7 +44,9 @@ def run_ci(folder, **variables):
 def test_the_last_line_says_how_each_part_ended(tmp_path, failing, status):
     done = run_ci(tmp_path, **failing)
     assert done.returncode == status, done.stderr
-    for target, told in zip(TARGETS, done.stdout.splitlines()[-1].split("; "), strict=True):
+    *parts, missing = done.stdout.splitlines()[-1].split("; ")
+    assert missing.startswith("without kubo postgresql ")  # nothing brings the extras here
+    for target, told in zip(TARGETS, parts, strict=True):
         code = failing.get(target.replace("-", "_"))
         ended = f" FAILED with status {code}" if code else ": "
         assert told.startswith(f"make {target}{ended}")
