@@ -11,7 +11,7 @@ from outcry.client.synchronous import Trader
 from outcry.testing import local_node
 from tests.lying.messages import DROPPED
 from tests.lying.proxy import LyingNode, honest
-from tests.sizes import sample, sized
+from tests.sizes import sized
 
 WAIT_S = 120
 USD = 10**6
@@ -113,7 +113,7 @@ def test_a_payment_is_made_once_wherever_it_is_killed(liar, tmp_path, kind):
 
 
 @pytest.mark.process
-@pytest.mark.parametrize("kind", sample(["transfer", "withdrawal", "margin"], 1))
+@pytest.mark.parametrize("kind", ["transfer", "withdrawal", "margin"])
 def test_a_command_that_is_killed_before_its_output_pays_once(liar, tmp_path, kind):
     payer, words = Payer(liar, tmp_path), PAYMENTS[kind]
     killed = "-c", KILLED_AT_OUTPUT, *words[len(COMMAND) :]

@@ -23,7 +23,7 @@ from tests.node.alarms.scene import DAY_S, FORGED, Scene
 from tests.node.signing_house import KEYS
 from tests.settlement.conftest import Relay
 from tests.settlement.guard.bench import WINDOW_S, Validators
-from tests.sizes import sample, sized
+from tests.sizes import sized
 
 PATIENCE_S = 120
 long = pytest.mark.long
@@ -223,7 +223,7 @@ def service_of(scene):
 
 @long
 @pytest.mark.parametrize(
-    "fault", sample([RootMismatch, DoppelgangerSeen, JournalContradiction, StorageMismatch], 1)
+    "fault", [RootMismatch, DoppelgangerSeen, JournalContradiction, StorageMismatch]
 )
 async def test_a_node_that_thieves_have_halted_still_raises_the_alarm(scene, monkeypatch, fault):
     monkeypatch.setattr(watchdog, "IDLE_PAUSE_S", 0.2)

@@ -11,14 +11,14 @@ from tests.lying.truth import Truth
 from tests.page.crosschain.conftest import base, folder, node, shared_base, solver  # noqa: F401
 from tests.page.lying.scripts import Repeater
 from tests.page.lying.tabs import open_tabs
-from tests.sizes import sample, sized
+from tests.sizes import sized
 
 pytestmark = pytest.mark.process
 
 STEPS = {"lied to": 8, "honest": 400}
 
 
-@pytest.mark.parametrize("direction", sample(["deposit", "withdrawal"], 1))
+@pytest.mark.parametrize("direction", ["deposit", "withdrawal"])
 def test_a_swap_is_made_once_at_its_price_after_any_lies(node, base, solver, direction):  # noqa: F811
     wallet = node.wallet(USD=1_000)
     base.mint(wallet.address, "", 10**18)

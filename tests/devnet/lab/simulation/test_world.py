@@ -14,7 +14,6 @@ from outcry.devnet.lab.simulation import (
     generate,
 )
 from outcry.devnet.lab.simulation.scenario import EAGER
-from tests.sizes import sample
 
 
 def calm(count: int, *disturbances: Disturbance, heal_ms: int = 2_000) -> Scenario:
@@ -69,7 +68,7 @@ def test_the_signature_scheme_changes_only_bytes() -> None:
     assert one.histories()[0].blocks != other.histories()[0].blocks
 
 
-@pytest.mark.parametrize("point", sample(["now", "effects", "lost", "torn", "behind"], 2))
+@pytest.mark.parametrize("point", ["now", "effects", "lost", "torn", "behind"])
 @pytest.mark.parametrize("kind", ["crash", "blackout"])
 @pytest.mark.exhaustive
 def test_a_crash_at_any_point_is_survived(kind: str, point: str) -> None:
