@@ -169,6 +169,7 @@ class Replica:
         self._rest = Rest(self._state, self._proposer, self._pacemaker, timing)
         self._quick = QuickTimeout(self._state, self._proposer, self._pacemaker)
         self._watch: Watch | None = None
+        self._resumed_ms = 0  # no earlier than the stored blocks, if the clock is behind
         self._marking = Marking(self._state)
         self._pending = PendingEffects(self._state, self._evidence)
         self._attester = Attester(self._state, self._pending)
@@ -239,6 +240,7 @@ class Replica:
         if voice is not Voice.SPEAKING and self._state.reporter is not None:
             self._watch = Watch(now_ms, self._clocks)
             self._state.voice = voice
+            self._resumed_ms = max(now_ms, self._state.tree.tip.time_ms)
         self._attester.restore(journal)
         try:
             self._pending.extend(self._state.restore(journal))
@@ -517,8 +519,7 @@ class Replica:
 
     def _replaces_no_block(self, anchored_height: int | None) -> bool:
         """Whether the others make blocks anyway, or the next one would be above the vault's."""
-        assert self._watch is not None
-        if self._watch.began_before(self._state.tree.tip.time_ms):
+        if self._state.tree.tip.time_ms > self._resumed_ms:
             return True
         certified_height = self.height_of(self._state.safety.high_qc.block)
         return anchored_height is not None and certified_height >= anchored_height

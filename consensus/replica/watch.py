@@ -56,10 +56,6 @@ class Watch:
                 f"{DoppelgangerSeen.advice}"
             )
 
-    def began_before(self, time_ms: int) -> bool:
-        """Whether this process is older than a block of that time, by this machine's clock."""
-        return self._started_ms < time_ms
-
     def ends_with(self, epoch_began_ms: int) -> bool:
         """Whether an epoch that began then is one in which this key has not signed yet."""
         return epoch_began_ms > self._since_ms

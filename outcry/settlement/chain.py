@@ -29,7 +29,7 @@ from outcry.settlement.access.rollup_calls import RollupCalls
 from outcry.settlement.deployment import Deployment
 from outcry.settlement.faults import ChainContradiction
 from outcry.settlement.inbox import ChainView, Confirmations, InboxLedger
-from outcry.settlement.reading import BlockId, view
+from outcry.settlement.reading import BlockId, decoded, view
 from outcry.settlement.sender import Call, Receipt
 from outcry.settlement.signing import TransactionKey
 
@@ -143,9 +143,17 @@ class Chain(RollupCalls, GuardCalls, PayoutCalls):
 
     async def is_undisputed(self, function: str) -> bool:
         """Whether all endpoints say the same to a view of the vault that takes nothing."""
+        return len(await self._answers_to(function)) == 1
+
+    async def lowest_rollup_height(self) -> int:
+        """The height of the vault's last rollup block, by the endpoint that names the lowest."""
+        answers = await self._answers_to("last_rollup()")
+        return min(int(decoded(("uint256", "uint256"), answer)[1]) for answer in answers)
+
+    async def _answers_to(self, function: str) -> set[str]:
         question = {"to": self.deployment.vault, "data": "0x" + calldata(function).hex()}
         call = partial(self._endpoints.answers, "eth_call", [question, "latest"])
-        return len(set(map(str, await self._run(call)))) == 1
+        return set(map(str, await self._run(call)))
 
     async def is_claimed(self, number: int, index: int) -> bool:
         """Whether withdrawal `index` of rollup block `number` has been paid."""

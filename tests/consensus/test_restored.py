@@ -147,12 +147,14 @@ def test_a_release_that_cannot_tell_counts_as_an_answer():
     assert not statistics(world).silent
 
 
-def test_after_a_blackout_a_validator_signs_only_above_the_vault():
+@pytest.mark.parametrize("fast_ms", [0, -5_000])
+def test_after_a_blackout_a_validator_signs_only_above_the_vault(fast_ms):
     world = World(4, seed=77, epoch_ms=60_000)
     world.run_until(lambda: statistics(world).height >= 3)
     height = statistics(world).height
     for index in range(4):
         world.crash(index)
+        world.members[index].fast_ms = fast_ms
     for index in range(4):
         world.start(index, Voice.ASKING)
     for anchored_height, is_silent in (None, True), (height + 5, True), (height, False):
