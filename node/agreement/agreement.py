@@ -7,6 +7,7 @@ It only reads the index, and knows the other half only by `node.agreement.interf
 signed before the journal is taken.
 """
 
+from collections import deque
 from collections.abc import Sequence
 from contextlib import suppress
 from functools import partial
@@ -50,6 +51,7 @@ from outcry.primitives.signer import SignerAway
 log = structlog.get_logger(__name__)
 
 SIGNER_AWAY = "this node's signer is away, so it gives no receipts; use another one"
+UNSIGNED_SNAPSHOTS_MAX = 4  # that wait until this validator signs; older ones are forgotten
 
 
 class Agreement:
@@ -75,6 +77,9 @@ class Agreement:
         self._progress = Progress()
         self._observation = self._observation_hash = b""
         self._first_effects: list[consensus.Effect] = []
+        self._unsigned = deque[tuple[consensus.Committee, int, bytes]](
+            maxlen=UNSIGNED_SNAPSHOTS_MAX
+        )
         self.journal = journal
         signing = keys.signing()
         key = None if journal is None else signing
@@ -257,6 +262,7 @@ class Agreement:
     def _on_step(self) -> None:
         self._tell_progress()
         self._receiver.stepped()
+        self._sign_snapshots()
 
     def _tell_progress(self) -> None:
         replica = self.replica
@@ -323,9 +329,17 @@ class Agreement:
         return held_status(self.mempool, name)
 
     def sign_snapshot(self, committee: consensus.Committee, epoch: int, root: bytes) -> None:
+        if self.journal is not None:
+            self._unsigned.append((committee, epoch, root))
+            self._sign_snapshots()
+
+    def _sign_snapshots(self) -> None:
+        while self._unsigned and not self.replica.is_silent:
+            self._send_signature(*self._unsigned.popleft())
+
+    def _send_signature(self, committee: consensus.Committee, epoch: int, root: bytes) -> None:
         key = self._keys.signing()
-        place = committee.place_of(key.public)
-        if self.journal is None or self.replica.is_silent or place is None:
+        if (place := committee.place_of(key.public)) is None:
             return
         with suppress(SignerAway):  # other validators sign the same
             if wire := Signatures(self._network, lambda _: committee).sign(key, epoch, root):

@@ -110,7 +110,7 @@ class AgreementInterface(EventSink, Protocol):
         """The status of an envelope by the mempool alone."""
 
     def sign_snapshot(self, committee: consensus.Committee, epoch: int, root: bytes) -> None:
-        """Sign a snapshot for all validators and for execution, if this node signs at present."""
+        """Sign a snapshot for all validators and for execution, as soon as this node signs."""
 
     async def read_journal(self, kind: str) -> dict[bytes, bytes]:
         """See `Journal.read`; only in a validator."""
