@@ -24,12 +24,14 @@ class Marking:
         self._newest: dict[tuple[Slot, int], tuple[int, Said | ReportLink]] = {}
         self._answered: set[int] = set()
         self._read_height = 0
+        self._speaking: set[int] = set()
 
     def start_epoch(self) -> None:
         """Nobody has signed anything yet."""
         self._newest.clear()
         self._read_height = 0
         self._answered.clear()
+        self._speaking.clear()
 
     # What others sign
 
@@ -113,6 +115,16 @@ class Marking:
         committee, own = self._state.committee, self._state.own_index
         places = self._answered | (set() if own is None else {own})
         return committee.is_quorum(sum(committee.power(place) for place in places))
+
+    def note_speaking(self, place: int) -> None:
+        """Note a validator that has signed something since this one started."""
+        self._speaking.add(place)
+
+    @property
+    def do_others_speak(self) -> bool:
+        """Whether enough validators have for one of them to be honest."""
+        committee = self._state.committee
+        return committee.has_honest(sum(map(committee.power, self._speaking)))
 
     def _own(self) -> list[Mark]:
         """The marks of this validator, as its journal has them."""

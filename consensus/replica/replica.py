@@ -87,7 +87,7 @@ from outcry.consensus.replica.safety import slot_key
 from outcry.consensus.replica.state import BLOCK_KIND, PROPOSAL_KIND, Genesis, Journal, ReplicaState
 from outcry.consensus.replica.tail import tail_of
 from outcry.consensus.replica.tree import Node
-from outcry.consensus.replica.watch import Watch
+from outcry.consensus.replica.watch import WATCH_MARGIN_MS, Watch
 from outcry.consensus.report import LINKS_WANTED_BYTES_MAX, LinksWanted, ReportLink, decode_link
 from outcry.consensus.restart import check_certified, check_restart, restart_in
 from outcry.consensus.set_agreement import SET_VOTE_BYTES_MAX, SetVote
@@ -169,7 +169,7 @@ class Replica:
         self._rest = Rest(self._state, self._proposer, self._pacemaker, timing)
         self._quick = QuickTimeout(self._state, self._proposer, self._pacemaker)
         self._watch: Watch | None = None
-        self._resumed_ms = 0  # no earlier than the stored blocks, if the clock is behind
+        self._resumed_ms = 0  # later than all that was stored, even if the clock is behind
         self._marking = Marking(self._state)
         self._pending = PendingEffects(self._state, self._evidence)
         self._attester = Attester(self._state, self._pending)
@@ -240,7 +240,7 @@ class Replica:
         if voice is not Voice.SPEAKING and self._state.reporter is not None:
             self._watch = Watch(now_ms, self._clocks)
             self._state.voice = voice
-            self._resumed_ms = max(now_ms, self._state.tree.tip.time_ms)
+            self._resumed_ms = max(now_ms, self._state.tree.tip.time_ms + WATCH_MARGIN_MS)
         self._attester.restore(journal)
         try:
             self._pending.extend(self._state.restore(journal))
@@ -518,8 +518,8 @@ class Replica:
         return effects
 
     def _replaces_no_block(self, anchored_height: int | None) -> bool:
-        """Whether the others make blocks anyway, or the next one would be above the vault's."""
-        if self._state.tree.tip.time_ms > self._resumed_ms:
+        """Whether the others sign anyway, or the next block would be above the vault's."""
+        if self._marking.do_others_speak or self._state.tree.tip.time_ms > self._resumed_ms:
             return True
         certified_height = self.height_of(self._state.safety.high_qc.block)
         return anchored_height is not None and certified_height >= anchored_height
@@ -1338,6 +1338,8 @@ class Replica:
             self._quick.heard_news()
         self._rest.hear_link(link, now_ms)
         self._marking.reported(link)
+        if self.is_asking and link.time_ms > self._resumed_ms:
+            self._marking.note_speaking(sender)
         self._hear_clock(link, now_ms)
         gap = self._state.links.gap(sender)
         if gap is None or not self._links_wanted.permits(sender, now_ms):

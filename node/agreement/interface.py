@@ -88,7 +88,7 @@ class AgreementInterface(EventSink, Protocol):
         """Sign and release nothing from this epoch on, whose rules this program does not know."""
 
     def anchored(self, height: int) -> None:
-        """Begin to sign only above this height, unless the others make blocks anyway."""
+        """Begin to sign only above this height, unless the others sign anyway."""
 
     def registered(self, nodes: list[TreeNode]) -> None:
         """Take all registered validators, from which this epoch's tree of followers is drawn."""

@@ -164,13 +164,17 @@ def test_after_a_blackout_a_validator_signs_only_above_the_vault(fast_ms):
 
 
 @pytest.mark.parametrize("anchored_height", [None, 10**9])
-def test_no_vault_silences_a_validator_while_the_others_make_blocks(anchored_height):
+@pytest.mark.parametrize("is_needed", [False, True])
+def test_no_vault_silences_a_validator_while_the_others_sign(anchored_height, is_needed):
     world = World(4, seed=79, epoch_ms=60_000)
     world.run_for(1_000)
     world.crash(3)
+    if is_needed:
+        world.crash(0)
+        world.run_for(3_000)
     world.anchored_height = anchored_height
     world.start(3, Voice.ASKING)
-    world.run_for(5_000)
+    world.run_for(8_000)
     assert not statistics(world).silent
 
 
