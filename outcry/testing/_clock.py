@@ -54,6 +54,11 @@ class VirtualClock(Clock):
         self._idle.set()
         await woken.wait()
 
+    async def wait_idle(self) -> None:
+        """Wait until the replica has handled all events, at the present time."""
+        while self._woken.is_set():
+            await self.move(0)
+
     async def move(self, ms: int) -> None:
         """Go forward, and wait until the replica has done all that is due then."""
         self._now_ms += ms

@@ -13,6 +13,7 @@ import trio
 from outcry import AmountOffGrid, InvalidKey, Trader, UnknownSymbol, Wallet
 from outcry.client import synchronous
 from outcry.client.faults import RefusedByNode
+from outcry.consensus import Tick
 from outcry.devnet.faults import MarketUnreadable, NotReadyInTime
 from outcry.devnet.steering import SteeringRefused
 from outcry.node.execution.ledger import Ledger
@@ -33,6 +34,20 @@ def trader(outcry_node):
 
 def free(trader):
     return {one.symbol: one.free for one in trader.balances() if one.free}
+
+
+def test_prices_are_fresh_after_a_long_step_though_an_event_was_waiting(outcry_node):
+    validator = outcry_node._validator
+
+    async def advance():
+        validator.node.post(Tick())
+        await validator.advance(5_000, 5_000)
+
+    outcry_node.advance(5)
+    for _ in range(4):
+        outcry_node._call(advance)
+        markets = httpx.get(f"{outcry_node.url}/v1/perpetuals", trust_env=False).json()["markets"]
+        assert {market["state"] for market in markets} == {"good"}
 
 
 def test_sealed_orders_trade_while_the_clock_stands(outcry_node, trader):
