@@ -11,12 +11,13 @@ from outcry.exchange.types.actions import Lifetime
 from outcry.node.api import outbox
 from outcry.node.api import stream as streams
 from outcry.node.api.server import serve_api
-from outcry.node.api.sockets import websocket
+from outcry.node.api.sockets import websocket, writer
 from outcry.node.execution.feed import FEED_ITEMS_MAX, ChatUpdate
 from tests.node.api.api_client import WAIT_S, Client, connected
 from tests.node.api.api_world import MARKET, buy, open_world, sell
 from tests.node.api.test_api_stream import serving
 from tests.node.api.test_api_stream import world as world
+from tests.waiting import PATIENCE_S
 
 GARBAGE = [
     "",
@@ -195,6 +196,7 @@ async def test_when_the_feed_is_lost_streams_begin_anew(world):
 @pytest.mark.long
 async def test_a_stream_that_does_not_read_is_cut_off(world, monkeypatch):
     monkeypatch.setattr(outbox, "OUTGOING_BYTES_MAX", 300_000)
+    monkeypatch.setattr(writer, "SEND_TIMEOUT_S", PATIENCE_S)  # else a slow run ends it first
     port = int(world.url.split(":")[2].partition("/")[0])
     async with connected(world) as reading, trio.open_nursery() as nursery:
         raw = await trio.open_tcp_stream("127.0.0.1", port)
