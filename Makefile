@@ -45,6 +45,8 @@ demo: setup-run ## five validators, a chain, two traders: deposit, trade, talk, 
 devnet: $(if $(filter --chains,$(ARGS)),setup,setup-run) ## a network on this machine, with bots and the trading page, until Ctrl-C
 	@.venv/bin/outcry devnet up $(if $(filter --detach,$(ARGS)),,--live) $(ARGS)
 
+# Each worker collects all tests, and the quick ones seldom wait.
+test: TEST_WORKERS = 3
 test: setup ## what runs quickly in one process, and one order from deposit to withdrawal on real validators
 	@$(PYTEST) -m "not ($(SLOW_TESTS) or lint)" $(ARGS)
 
