@@ -251,7 +251,7 @@ class Replica:
             ) from fault
         self._meter.start_epoch(self._state.committee)
         self._pacemaker.start(now_ms)
-        self._pending.extend(self._repeat_timeout(now_ms))
+        self._repeat_round(now_ms)
         self._pending.extend(self._on_time(now_ms))
         return self._pending.drain()
 
@@ -260,15 +260,21 @@ class Replica:
         that hold there."""
         self._state.unknown_from = epoch
 
-    def _repeat_timeout(self, now_ms: int) -> list[Effect]:
-        """Broadcast the journal's timeout again if it is of the current round."""
-        last = self._state.safety.last_timeout
-        if self._state.silent or last is None or last.round != self._state.safety.round:
-            return []
-        self._state.timeouts.add(last)
-        self._rest.finish_round()
-        self._pacemaker.gave_up(now_ms)
-        return [Broadcast(Kind.TIMEOUT, codec.encode(last))]
+    def _repeat_round(self, now_ms: int) -> None:
+        """Count and broadcast again what the journal has of the current round."""
+        state = self._state
+        if state.silent:
+            return
+        vote, timeout = state.safety.last_vote, state.safety.last_timeout
+        if timeout is not None and timeout.round == state.safety.round:
+            state.timeouts.add(timeout)
+            self._rest.finish_round()
+            self._pacemaker.gave_up(now_ms)
+            self._pending.append(Broadcast(Kind.TIMEOUT, codec.encode(timeout)))
+        if vote is not None and vote.round == state.safety.round:
+            self._pending.append(Broadcast(Kind.VOTE, codec.encode(vote)))
+            with self._pending.counting_own():
+                self._count_vote(vote, now_ms)
 
     # Events
 
@@ -528,7 +534,7 @@ class Replica:
         """Sign from now on, in the middle of an epoch."""
         self._rest.stay_awake()
         self._pacemaker.start(now_ms)
-        self._pending.extend(self._repeat_timeout(now_ms))
+        self._repeat_round(now_ms)
 
     # The clock
 
@@ -1230,7 +1236,7 @@ class Replica:
         self._rest.start_epoch()
         self._quick.enter()
         self._pacemaker.start(now_ms)
-        self._pending.extend(self._repeat_timeout(now_ms))
+        self._repeat_round(now_ms)
 
     def _begun(self, handover: bytes) -> tuple[Entry, ...]:
         """What must be durable before anything is signed in the epoch that has begun."""

@@ -362,7 +362,8 @@ module jolteon {
       else { ...o, tree: o.tree.union(Set(id)), safety: raise(o.safety, b) }
     })
     val own = w.timeouts.filter(t => t.voter == i and t.round == round_of(m) and gave_up(m))
-    with_node(w, i, { ...m, timeouts: own })
+    w.votes.filter(v => v.voter == i and v.round == round_of(m))
+      .fold(with_node(w, i, { ...m, timeouts: own }), (x, v) => count_vote(x, i, v))
   }
 
   // ---- what Byzantine validators can make --------------------------------------------------

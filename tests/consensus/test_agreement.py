@@ -78,6 +78,19 @@ def test_a_block_that_waited_for_envelopes_is_voted_for_after_a_restart():
     assert [codec.decode(Vote, e.payload, bytes_max=1_000).block for e in votes] == [held.cid]
 
 
+def test_a_round_whose_votes_were_lost_in_a_blackout_ends_without_a_timeout():
+    world = World(4, seed=79)
+    world.drop = lambda _from, _to, kind: kind == Kind.VOTE
+    world.run_until(lambda: all(member.replica.statistics().votes for member in world.members))
+    for index in range(4):
+        world.crash(index)
+    world.drop = lambda *_: False
+    for index in range(4):
+        world.start(index)
+    world.run_until(lambda: world.height() > 0)
+    assert not any(member.replica.statistics().timeouts for member in world.members)
+
+
 def test_a_validator_whose_journal_is_empty_serves_what_it_can_prove():
     world = World(4, seed=78)
     world.run_for(3_000)

@@ -15,6 +15,7 @@ from outcry.client import synchronous
 from outcry.client.faults import RefusedByNode
 from outcry.consensus import Tick
 from outcry.devnet.faults import MarketUnreadable, NotReadyInTime
+from outcry.devnet.layout import Layout
 from outcry.devnet.steering import SteeringRefused
 from outcry.node.execution.ledger import Ledger
 from outcry.testing import _node, local_node
@@ -48,6 +49,14 @@ def test_prices_are_fresh_after_a_long_step_though_an_event_was_waiting(outcry_n
         outcry_node._call(advance)
         markets = httpx.get(f"{outcry_node.url}/v1/perpetuals", trust_env=False).json()["markets"]
         assert {market["state"] for market in markets} == {"good"}
+
+
+def test_a_restarted_node_makes_blocks_while_the_clock_stands(tmp_path):
+    with local_node(tmp_path) as node:
+        config, passphrase = node.log.with_name("config.toml"), Layout(tmp_path).passphrase
+    with _node.LocalNode(config, passphrase.read_text(), vault=False) as restarted:
+        restarted.advance(0)
+        assert restarted.height > node.height
 
 
 def test_sealed_orders_trade_while_the_clock_stands(outcry_node, trader):

@@ -51,7 +51,8 @@ def say_everything_once() -> AbstractContextManager[None]:
         return [] if repeats else effects
 
     def resume_quietly(self, journal, now_ms, **options):
-        return _without(resume(self, journal, now_ms, **options), Kind.TIMEOUT)
+        effects = resume(self, journal, now_ms, **options)
+        return _without(_without(effects, Kind.TIMEOUT), Kind.VOTE)
 
     def link_up_quietly(self, validator):
         return _without(link_up(self, validator), Kind.TIMEOUT)
