@@ -116,7 +116,8 @@ class Validator:
             await self._step(0)
 
     async def _step(self, ms: int) -> None:
-        await self._clock.wait_idle()  # an earlier event would get a block without the new prices
+        if ms:  # an earlier event would get a block without the new prices
+            await self._clock.wait_idle()
         for service in self.node.services.values():
             service.tick(self._clock.now_ms() + ms)
         await self._clock.move(ms)
