@@ -8,7 +8,7 @@ import msgspec
 
 from benchmarks.orders import options
 from benchmarks.orders.scenarios import SCENARIOS
-from benchmarks.orders.table import Measured
+from benchmarks.orders.table import COMPARED_RUNS, Measured
 from benchmarks.rows import show
 from benchmarks.support.logs import quiet_logs
 
@@ -21,6 +21,9 @@ def main() -> None:
     parser.add_argument("names", nargs="*", default=NAMES, help=f"some of {', '.join(NAMES)}")
     parser.add_argument("--json", type=Path, metavar="FILE", help="write all figures there")
     options.add_against(parser)
+    parser.add_argument(
+        "--runs", type=options.positive, help=f"of each scenario ({COMPARED_RUNS} with --against)"
+    )
     options.add_changes(parser)
     arguments = parser.parse_args()
     if unknown := [name for name in arguments.names if name not in NAMES]:
@@ -31,7 +34,7 @@ def main() -> None:
     quiet_logs()
     measured = Measured()
     try:
-        measured.run(scenarios, arguments.against)
+        measured.run(scenarios, arguments.against, arguments.runs)
         if REFERENCES in arguments.names:
             measured.run_references()
     finally:  # also after Ctrl-C

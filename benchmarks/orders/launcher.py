@@ -1,4 +1,4 @@
-"""Stands before the command of a node of any release, and spares it ten seconds at its start.
+"""Stands before the command of a node, and spares it ten seconds at its start.
 
 A new node with an old genesis asks so long for a snapshot, which a template's nodes never have.
 """

@@ -18,6 +18,7 @@ from benchmarks.orders.connections import BROKEN, Api
 from benchmarks.orders.mirror import Mirror
 from benchmarks.orders.scenarios import Scenario
 from benchmarks.orders.stock import Prepared
+from outcry.node.api.routes.envelopes import ENVELOPES_ITEMS_MAX
 
 SETTLE_S_MAX = 20.0  # an accepted envelope that is not executed so long after the load is lost
 POLL_S = 0.02
@@ -102,7 +103,10 @@ class Load:
                     if pack := list(islice(self._stock, total - sent)):
                         due_s, sent = began_s + (beat + jitter()) * tick_s, total
                         await trio.sleep(max(0, due_s - time.monotonic()))
-                        nursery.start_soon(self._send, next(places), pack, due_s)
+                        place = next(places)
+                        for start in range(0, len(pack), ENVELOPES_ITEMS_MAX):
+                            request = pack[start : start + ENVELOPES_ITEMS_MAX]
+                            nursery.start_soon(self._send, place, request, due_s)
             while self._due_s:
                 await trio.sleep(POLL_S)
         for name in list(self._due_s):

@@ -10,7 +10,6 @@ snapshot of its nodes only once.
 
 import os
 import shutil
-import subprocess
 import sys
 import tempfile
 from collections.abc import Iterable, Iterator
@@ -23,7 +22,7 @@ from msgspec import structs
 
 from benchmarks.orders.scenarios import Scenario
 from benchmarks.rows import OUT_PATH
-from benchmarks.support.releases import THIS, Release
+from benchmarks.support.releases import THIS
 from outcry.consensus import EpochStart
 from outcry.devnet import creation, traders
 from outcry.devnet.aged.cache import copy_data
@@ -36,10 +35,10 @@ from outcry.node.genesis.document import load_genesis
 from outcry.node.keys import NodeKeys, load_keys
 from outcry.node.sync.snapshots.contents import epoch_starts
 from outcry.node.sync.snapshots.resync import SNAPSHOTS_NAME
+from outcry.primitives.protocol_versions import PROTOCOL_VERSION
 from outcry.storage import SnapshotFolder
 
 FOLDER = OUT_PATH.with_name("networks")
-CREATOR = Path(__file__).with_name("creator.py")
 LAUNCHER = Path(__file__).with_name("launcher.py")
 UNITS_PER_ACCOUNT = 10**12
 STOCK_SUFFIX = ".envelopes"
@@ -48,10 +47,9 @@ TWO_PROCESSES = "node.processes=2"  # as on an operator's machine
 SHORT_TURNS = "evm.turn_ms=100"  # simulated peers never send a rollup block to the vault
 
 
-def template_for(scenario: Scenario, release: Release, folder: Path = FOLDER) -> Layout:
-    """The template of a scenario's network as `release` creates it, made if necessary."""
-    creator = f"v{release.version}" if release == THIS else release.tree.name
-    kind = f"{creator}-{scenario.validators}-{scenario.accounts}-{scenario.epoch_s}s"
+def template_for(scenario: Scenario, folder: Path = FOLDER) -> Layout:
+    """The template of a scenario's network, made if necessary."""
+    kind = f"v{PROTOCOL_VERSION}-{scenario.validators}-{scenario.accounts}-{scenario.epoch_s}s"
     if scenario.aged:
         kind = "-".join([kind, AGED_NAME, *map(str, astuple(scenario.aged))])
     template = Layout(folder / kind)
@@ -60,12 +58,12 @@ def template_for(scenario: Scenario, release: Release, folder: Path = FOLDER) ->
         folder.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(dir=folder) as unfinished:
             layout = Layout(Path(unfinished) / kind)
-            _make(layout, scenario, release)
+            _make(layout, scenario)
             layout.root.rename(template.root)
     return template
 
 
-def _make(layout: Layout, scenario: Scenario, release: Release) -> None:
+def _make(layout: Layout, scenario: Scenario) -> None:
     """Create a network, and deposit the funds of the load's accounts on its chain."""
     from outcry.devnet.aged.generation import generate  # py-evm takes seconds to import
     from outcry.settlement.evm import local_chain
@@ -75,10 +73,9 @@ def _make(layout: Layout, scenario: Scenario, release: Release) -> None:
         generate(layout, layout.root / AGED_NAME, plan, scenario.aged, _tell)
         # Otherwise nodes would remove all of the history in one burst, during the load.
         layout.save(structs.replace(layout.load(), keep=""))
-    else:
-        arguments = map(str, (CREATOR, layout.root.resolve(), plan.validators, plan.epoch_ms))
-        subprocess.run([*release.prefix, sys.executable, "-P", *arguments], check=True)
     with local_chain(layout.evm) as evm:
+        if not scenario.aged:
+            layout.save(creation.create(layout, plan, evm, age_ms=plan.epoch_ms))
         genesis = load_genesis(layout.genesis)
         deposits = [(item.wallet.account, UNITS_PER_ACCOUNT) for item in scenario.senders(genesis)]
         for token in traders.spot_tokens(genesis):
@@ -106,8 +103,8 @@ def keys_of(layout: Layout) -> list[NodeKeys]:
 
 
 @contextmanager
-def copy_of(template: Layout, scenario: Scenario, release: Release) -> Iterator[Cluster]:
-    """A copy whose chain runs, and whose nodes will be those of `release`."""
+def copy_of(template: Layout, scenario: Scenario) -> Iterator[Cluster]:
+    """A copy whose chain runs, and whose nodes are ready to start."""
     with ExitStack() as stack:
         root = Path(stack.enter_context(tempfile.TemporaryDirectory())) / "cluster"
         _copy_files(template, Layout(root), scenario)
@@ -118,13 +115,12 @@ def copy_of(template: Layout, scenario: Scenario, release: Release) -> Iterator[
             stack.enter_context(lay_relays(cluster, scenario.delay_ms))
         configs = [cluster.layout.node(name) / "config.toml" for name in names]
         crowded = [config.read_text() for config in configs]
-        command = [*release.prefix, sys.executable, "-P", str(LAUNCHER)]
+        command = [*THIS.prefix, sys.executable, "-P", str(LAUNCHER)]
         cluster.rewire(replace(cluster.wiring, commands=dict.fromkeys(names, command)))
         # Nodes behind a command get an operator's defaults, not those for sharing a machine.
-        is_crowded = release == THIS and not scenario.is_mirror
         turns = [SHORT_TURNS] if scenario.is_mirror else []
         for config, before in zip(configs, crowded, strict=True):
-            text = before if is_crowded else config.read_text()
+            text = config.read_text() if scenario.is_mirror else before
             config.write_text(with_settings(text, [*turns, *scenario.settings]))
         for name in attester_names(scenario.attesters):
             creation.make_node(cluster.layout, cluster.state, name)

@@ -21,13 +21,12 @@ _NUMBERS = {
 def add_changes(parser: ArgumentParser) -> None:
     """Add the options that `changed` reads."""
     for name, meaning in _NUMBERS.items():
-        parser.add_argument(f"--{name.replace('_', '-')}", type=_positive, help=meaning)
+        parser.add_argument(_option(name), type=positive, help=meaning)
     parser.add_argument("--open", action="store_true", help="orders that are not sealed")
     parser.add_argument(
         "--aged",
         action="store_true",
-        help=f"run this tree's nodes on a network with {AgedSize().accounts:,} accounts; "
-        "epochs then last an hour, also for another release",
+        help=f"run on a network with {AgedSize().accounts:,} accounts, whose epochs last an hour",
     )
     parser.add_argument(
         "--set",
@@ -59,7 +58,23 @@ def changed(name: str, arguments: Namespace) -> Scenario:
     )
 
 
-def _positive(text: str) -> int:
+def arguments_for(scenario: Scenario) -> list[str]:
+    """The arguments with which another release runs the same load, without `--set`."""
+    numbers = {name: value for name in _NUMBERS if (value := getattr(scenario, name))}
+    switches = {"--open": not scenario.is_sealed, "--aged": scenario.aged is not None}
+    return [
+        scenario.name,
+        *(f"{_option(name)}={value}" for name, value in numbers.items()),
+        *(switch for switch, is_set in switches.items() if is_set),
+    ]
+
+
+def _option(name: str) -> str:
+    return f"--{name.replace('_', '-')}"
+
+
+def positive(text: str) -> int:
+    """The type of an option that counts something."""
     if not text.isdecimal() or not int(text):
         raise ArgumentTypeError(f"{text} is not a whole number above 0")
     return int(text)

@@ -22,7 +22,7 @@ from benchmarks.orders.makers import Makers, joined_waits_s
 from benchmarks.orders.mirror import Mirror
 from benchmarks.orders.scenarios import Scenario
 from benchmarks.orders.stock import Prepared, stock_for
-from benchmarks.support.releases import THIS, Release
+from benchmarks.support.releases import THIS
 from outcry.devnet import funding
 from outcry.devnet.attesters import add_attesters, attester_names
 from outcry.devnet.cluster import Cluster
@@ -101,27 +101,22 @@ class _Reading:
 
 
 def measure(
-    scenario: Scenario,
-    release: Release = THIS,
-    watch: Watch = nullcontext,
-    folder: Path = networks.FOLDER,
+    scenario: Scenario, watch: Watch = nullcontext, folder: Path = networks.FOLDER
 ) -> Result:
-    """Start the nodes of `release`, warm them up, load them and stop them.
+    """Start the nodes, warm them up, load them and stop them.
 
     Networks and envelopes are kept in `folder`.
     """
-    template = networks.template_for(scenario, release, folder)
+    template = networks.template_for(scenario, folder)
     waits_s = joined_waits_s(scenario) if scenario.joins else [0.0] * scenario.batch
     scenario, stock = replace(scenario, batch=len(waits_s)), []
     if scenario.rate and not scenario.by_sdk:
         count = scenario.rate * scenario.seconds // scenario.batch
         stock = stock_for(template, scenario, WARM_UP_ENVELOPES * WARM_UP_S + count)
-    with networks.copy_of(template, scenario, release) as cluster:
+    with networks.copy_of(template, scenario) as cluster:
         gc.disable()  # a collection would hold up the load and the peers
         try:
-            return trio.run(
-                _Run(scenario, release, template, cluster, waits_s).measure, stock, watch
-            )
+            return trio.run(_Run(scenario, template, cluster, waits_s).measure, stock, watch)
         finally:
             gc.enable()
 
@@ -130,16 +125,10 @@ class _Run:
     """One load on a cluster whose nodes have not started yet."""
 
     def __init__(
-        self,
-        scenario: Scenario,
-        release: Release,
-        template: Layout,
-        cluster: Cluster,
-        waits_s: list[float],
+        self, scenario: Scenario, template: Layout, cluster: Cluster, waits_s: list[float]
     ) -> None:
         self._waits_s = waits_s
         self._scenario = scenario
-        self._release = release
         self._template = template
         self._cluster = cluster
         self._genesis = load_genesis(cluster.layout.genesis)
@@ -256,7 +245,7 @@ class _Run:
         grown_mb = (last.stored_bytes - first.stored_bytes) / 1e6
         return Result(
             scenario=scenario.name,
-            release=self._release.name,
+            release=THIS.name,
             is_aged=scenario.aged is not None,
             seconds=seconds,
             offered=scenario.rate,

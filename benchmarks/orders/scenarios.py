@@ -1,14 +1,13 @@
 """The networks and loads that are measured, and the project's aims for them."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from outcry.devnet.aged.size import AgedSize
 from outcry.devnet.funding import Account, load_accounts
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.primitives.validator_set import BALLOTS_MARK, LEGACY_VALIDATORS_MAX, genesis_seed
 
-BASELINE = "1b100bd"  # release 0.3.0
+BASELINE = "311628b"  # release 0.4.0
 ETCD = "etcd"
 SECONDS = 30
 EPOCH_S_MIN = 25  # leaves the nodes time to start, and the load time to end within the next epoch
@@ -34,6 +33,7 @@ class Scenario:
     settings    lines for the nodes' configuration, such as "node.api_workers=1"
     aims        by field of `Result`; None shows a figure that has no aim
     ratios      by reference and field of `Result`, the aim for this tree's figure divided by theirs
+    saturates   whether it has to offer more than the network takes
     """
 
     name: str
@@ -55,6 +55,7 @@ class Scenario:
     settings: tuple[str, ...] = ()
     aims: Mapping[str, float | None] = field(default_factory=dict)
     ratios: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
+    saturates: bool = False
 
     @property
     def epoch_s(self) -> int:
@@ -66,12 +67,6 @@ class Scenario:
         """How many of the first validators run a node."""
         return 1 if self.is_mirror else self.validators
 
-    def runs_on(self, version: int) -> bool:
-        """Whether another release, with this version of the protocol, can be measured as well."""
-        is_small = self.validators <= LEGACY_VALIDATORS_MAX and not self.attesters
-        has_room = is_small or genesis_seed(version).startswith(BALLOTS_MARK)
-        return has_room and not self.by_sdk
-
     def senders(self, genesis: NetworkGenesis) -> list[Account]:
         """The accounts of the load. They are new also in an aged network."""
         return load_accounts(genesis, self.accounts, first=self.aged.accounts if self.aged else 0)
@@ -79,38 +74,42 @@ class Scenario:
 
 _MAKERS = {"executed": 10_000, "mean_ms": 100}
 _IDLE = {"core_percent": 2, "disk_mb_day": 20}
+_FIVE_MOST = Scenario(
+    "five-most",
+    2_000,
+    is_mirror=False,
+    window=1_000,
+    aims={"executed": None},
+    ratios={BASELINE: {"executed": 2}, ETCD: {"executed": 2}},
+    saturates=True,
+)
 _ALL = (
-    Scenario("mirror-100", 100, aims={"mean_ms": 50}, ratios={BASELINE: {"mean_ms": 0.75}}),
+    Scenario(
+        "mirror-100",
+        100,
+        aims={"mean_ms": 50, "block_ms": None},
+        ratios={BASELINE: {"mean_ms": 0.9, "block_ms": 0.65}},
+    ),
     Scenario("mirror-1000", 1_000, aims={"mean_ms": 70}, ratios={BASELINE: {"mean_ms": 0.75}}),
     Scenario(
         "mirror-most",
         6_000,
-        aims={"executed": 6_000, "memory_mb": 500},
-        ratios={BASELINE: {"executed": 1.5}},
+        aims={"executed": 10_000, "memory_mb": 500},
+        ratios={BASELINE: {"executed": 2}},
+        saturates=True,
     ),
-    Scenario("makers", 10_000, joins=True, aims=_MAKERS, ratios={BASELINE: {"mean_ms": 0.5}}),
+    Scenario("makers", 10_000, joins=True, aims=_MAKERS, ratios={BASELINE: {"mean_ms": 0.4}}),
     Scenario("makers-sdk", 10_000, by_sdk=True, aims=_MAKERS),
+    Scenario("sixteen", 100, validators=16, aims={"mean_ms": 95}),
     Scenario(
-        "sixteen", 100, validators=16, aims={"mean_ms": 95}, ratios={BASELINE: {"mean_ms": 0.85}}
-    ),
-    Scenario("fifty-two", 100, validators=52, aims={"mean_ms": None}),
-    Scenario("five-100", 100, is_mirror=False, aims={"mean_ms": 120}),
-    Scenario(
-        "five-most",
-        2_000,
-        is_mirror=False,
-        window=1_000,
-        aims={"executed": None},
-        ratios={ETCD: {"executed": 1.0}},
+        "fifty-two", 100, validators=52, aims={"mean_ms": None}, ratios={BASELINE: {"mean_ms": 0.7}}
     ),
     Scenario(
-        "five-far",
-        100,
-        is_mirror=False,
-        delay_ms=25,
-        aims={"mean_ms": 290},
-        ratios={BASELINE: {"mean_ms": 0.8}},
+        "five-100", 100, is_mirror=False, aims={"mean_ms": 120}, ratios={BASELINE: {"mean_ms": 0.4}}
     ),
+    _FIVE_MOST,
+    replace(_FIVE_MOST, name="five-many", accounts=2_000, ratios={}),
+    Scenario("five-far", 100, is_mirror=False, delay_ms=25, aims={"mean_ms": 290}),
     Scenario(
         "attester",
         100,

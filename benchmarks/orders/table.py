@@ -2,11 +2,13 @@
 
 import sys
 import traceback
-from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, field, replace
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from statistics import median
 
 from benchmarks.ceiling import Ceiling, measure_ceiling
 from benchmarks.orders.etcd import Etcd, is_installed, measure_etcd
+from benchmarks.orders.releases import measure_release
 from benchmarks.orders.run import Result, measure
 from benchmarks.orders.scenarios import ETCD, SCENARIOS, Scenario
 from benchmarks.rows import Row
@@ -14,10 +16,12 @@ from benchmarks.support.releases import THIS, Release
 
 LOAD_PERCENT_MAX = 5.0  # of the machine; a load that takes more distorts what it measures
 COMPARED = "five-most"  # with the ceiling and etcd
+COMPARED_RUNS = 3  # of each release: one differs from itself by up to a fifth
 FIGURES = {
     "executed": ("executed", "orders/s"),
     "mean_ms": ("mean latency", "ms"),
     "p99_ms": ("p99 latency", "ms"),
+    "block_ms": ("processor time of a block", "ms"),
     "memory_mb": ("memory of a validator", "MB"),
     "core_percent": ("processor", "% of a core"),
     "disk_mb_day": ("disk", "MB a day"),
@@ -33,14 +37,17 @@ class Measured:
     ceiling: Ceiling | None = None
     etcd: Etcd | None = None
 
-    def run(self, scenarios: Iterable[Scenario], other: Release | None = None) -> None:
-        """Measure each scenario on this tree, and then on the `other` release in a new network."""
+    def run(
+        self, scenarios: Iterable[Scenario], other: Release | None = None, runs: int | None = None
+    ) -> None:
+        """Measure each scenario on this tree, in turns with the `other` release."""
         if other is not None:
             other.build()
         for scenario in scenarios:
-            self._measure(scenario, THIS)
-            if other is not None and scenario.runs_on(other.version):
-                self._measure(replace(scenario, settings=(), aged=None), other)
+            for _ in range(runs or (1 if other is None else COMPARED_RUNS)):
+                self._measure(scenario, THIS)
+                if other is not None:
+                    self._measure(scenario, other)
 
     def run_references(self) -> None:
         """Measure the ceiling, and etcd if it is installed."""
@@ -57,35 +64,53 @@ class Measured:
 
     def rows(self) -> list[Row]:
         """Each figure beside its aim and the other release, and the most beside the references."""
-        rows: list[Row] = []
+        runs: dict[str, dict[str, list[Result]]] = {}
         for result in self.results:
-            if result.release == THIS.name:
-                rows += self._rows_of(result)
+            runs.setdefault(result.scenario, {}).setdefault(result.release, []).append(result)
+        rows: list[Row] = []
+        for by_release in runs.values():
+            rows += _rows_of(by_release)
+        for results in runs.get(COMPARED, {}).values():
             for name, most in (("ceiling", self.ceiling), (ETCD, self.etcd)):
-                if result.scenario == COMPARED and most is not None:
-                    rows.append(_row(result, "executed", name, most.per_second))
+                if most is not None:
+                    rows.append(_row(results, "executed", name, most.per_second))
         return rows
-
-    def _rows_of(self, ours: Result) -> Iterator[Row]:
-        others = [one for one in self.results if one.scenario == ours.scenario and one is not ours]
-        aims = dict(SCENARIOS[ours.scenario].aims)
-        if "mean_ms" in aims:
-            aims.setdefault("p99_ms", None)
-        for figure, aim in aims.items():
-            if aim is not None or not others:
-                yield _row(ours, figure, "aim" if aim else "", aim)
-            for other in others:
-                yield _row(ours, figure, other.release, getattr(other, figure))
 
     def _measure(self, scenario: Scenario, release: Release) -> None:
         try:
-            result = measure(scenario, release)
+            result = measure(scenario) if release == THIS else measure_release(scenario, release)
         except Exception:  # noqa: BLE001  # guard: one run must not cost the whole table
             traceback.print_exc()
             self.failures.append(f"{scenario.name} has failed on {release.name}; read why above")
             return
-        self.results.append(result)
-        _tell("\n  ".join(describe(result)))
+        if result is None:
+            _tell(f"{release.name} has no scenario {scenario.name}")
+            return
+        if release == THIS:  # the other one has told its own
+            _tell("\n  ".join(describe(result)))
+        if result.offered and not result.executed:
+            self.failures.append(f"{scenario.name} has executed nothing on {release.name}")
+        elif scenario.saturates and not result.failed:
+            self.failures.append(
+                f"{scenario.name} has not saturated {release.name}; give a higher --rate"
+            )
+        else:
+            self.results.append(result)
+
+
+def _rows_of(by_release: Mapping[str, Sequence[Result]]) -> Iterator[Row]:
+    """The figures of one scenario on this tree, beside their aims and the other release."""
+    others = {name: results for name, results in by_release.items() if name != THIS.name}
+    if not (ours := by_release.get(THIS.name)):
+        return
+    aims = dict(SCENARIOS[ours[0].scenario].aims)
+    if "mean_ms" in aims:
+        aims.setdefault("p99_ms", None)
+    for figure, aim in aims.items():
+        if aim is not None or not others:
+            yield _row(ours, figure, "aim" if aim else "", aim)
+        for name, results in others.items():
+            yield _row(ours, figure, name, median(getattr(one, figure) for one in results))
 
 
 def describe(result: Result) -> Iterator[str]:
@@ -121,8 +146,9 @@ def _title(result: Result) -> str:
     return f"{result.scenario}, aged" if result.is_aged else result.scenario
 
 
-def _row(result: Result, figure: str, peer: str, reference: float | None) -> Row:
-    (title, unit), value = FIGURES[figure], getattr(result, figure)
+def _row(results: Sequence[Result], figure: str, peer: str, reference: float | None) -> Row:
+    samples = [getattr(one, figure) for one in results]
+    (title, unit), value, result = FIGURES[figure], median(samples), results[0]
     name = f"{_title(result)}: {title}"
     if result.release != THIS.name:
         name += f" by {result.release}"
@@ -131,7 +157,7 @@ def _row(result: Result, figure: str, peer: str, reference: float | None) -> Row
     if result.machine_percent["load"] > LOAD_PERCENT_MAX:
         name += f" (the load took {result.machine_percent['load']:.0f}% of the machine)"
     return Row(
-        name, value, peer, reference, value / reference if reference else None, unit, [value]
+        name, value, peer, reference, value / reference if reference else None, unit, samples
     )
 
 

@@ -4,7 +4,6 @@ release = check_out("f3b2682")
 cluster.rewire(Wiring(commands={"v0": release.prefix}))
 """
 
-import re
 import subprocess
 import sys
 import tempfile
@@ -30,15 +29,6 @@ class Release:
     def prefix(self) -> list[str]:
         """What stands before a Python command, so that it and its children import this release."""
         return ["env", "--chdir", str(self.tree), f"PYTHONPATH={self.tree}"]
-
-    @property
-    def version(self) -> int:
-        """The protocol of its new networks. Up to 0.4.0, a release only has a file for each."""
-        module = self.tree / "outcry/primitives/protocol_versions.py"
-        source = module.read_text() if module.exists() else ""
-        if named := re.search(r"^PROTOCOL_VERSION\b.*?= (\d+)", source, re.MULTILINE):
-            return int(named[1])
-        return len(list(self.tree.glob("outcry/exchange/protocol/version_*.py")))
 
     def build(self) -> None:
         """Compile its modules and kernel as `make setup` does, unless that was done."""
