@@ -147,7 +147,8 @@ class Replica:
     opened, as far as this validator sees: it votes for no other block.
 
     Call `replay` for every block that storage holds, `resume` with the journal, then `handle` for
-    every event; between events call `handle(Tick(), now)` when `wake_ms()` has come.
+    every event; between events call `handle(Tick(), now)` when `wake_ms()` has come. Of events that
+    have come together, `take` each and then handle one `Tick`.
 
     A handler returns what its message leads to. If the message turns out to be wrong, that is lost;
     what must not be lost, because it was signed, became final or was proved, goes to `_pending`.
@@ -279,7 +280,13 @@ class Replica:
     # Events
 
     def handle(self, event: Event, now_ms: int) -> list[Effect]:
-        """What follows from `event` at local time `now_ms`.
+        """What follows from `event` at local time `now_ms`. Errors: those of `take`."""
+        self.take(event, now_ms)
+        self._pending.extend(self._on_time(now_ms))
+        return self._pending.drain()
+
+    def take(self, event: Event, now_ms: int) -> None:
+        """Take an event, and leave its effects and what falls due by it to the next `handle`.
 
         Errors: `SENDERS_FAULTS` are the sender's: count them and go on. A `LocalFault` is this
         node's own: stop.
@@ -311,8 +318,6 @@ class Replica:
             case Tick():
                 pass
         self._pending.extend(effects)
-        self._pending.extend(self._on_time(now_ms))
-        return self._pending.drain()
 
     def _forget_blocks(self, height: int) -> None:
         """Drop the stored blocks up to `height` from memory, and keep the marks in them."""

@@ -229,9 +229,7 @@ class Driver:
         if self._failure is not None:
             raise self._failure
         effects, self._left = self._left, []
-        now_ms = self.now_ms()
-        effects += self._handle_inbox(now_ms)
-        effects += self._handle(consensus.Tick(), now_ms)
+        effects += self._handle_inbox(self.now_ms())
         self._refusals.flush_due()
         await self._flush(effects)
 
@@ -248,12 +246,12 @@ class Driver:
 
     def _handle_inbox(self, now_ms: int) -> list[consensus.Effect]:
         self._check_clock()
-        effects: list[consensus.Effect] = []
         if not self._clock.is_virtual:
             self._replica.slow_down(self._pace.pause_ms())
         for _ in range(min(len(self._inbox), EVENTS_PER_FLUSH_MAX)):
-            effects += self._handle(self._inbox.popleft(), now_ms)
-        return effects
+            self._take(self._inbox.popleft(), now_ms)
+        self._counts["events"] += 1
+        return self._replica.handle(consensus.Tick(), now_ms)
 
     async def _wait(self) -> None:
         """Until an event comes or the replica wants to be woken."""
@@ -268,10 +266,10 @@ class Driver:
         finally:
             self._sleeps_until_ms = None
 
-    def _handle(self, event: consensus.Event, now_ms: int) -> list[consensus.Effect]:
+    def _take(self, event: consensus.Event, now_ms: int) -> None:
         self._counts["events"] += 1
         try:
-            return self._replica.handle(event, now_ms)
+            self._replica.take(event, now_ms)
         except consensus.SENDERS_FAULTS as fault:
             self._counts["refused"] += 1
             who = event.sender if isinstance(event, consensus.Received) else None
@@ -279,7 +277,7 @@ class Driver:
                 self._refusals.log(
                     (who, fault.code), validator=who, code=fault.code, reason=fault.sentence
                 )
-                return []
+                return
             raise
 
     async def _flush(self, effects: list[consensus.Effect]) -> None:

@@ -21,9 +21,10 @@ VOTE = [Persist((Entry("vote", b"slot", b"vote"),)), Broadcast(Kind.VOTE, b"vote
 @asynccontextmanager
 async def stepping(flush_ms_max, *answers):
     """A driver whose replica has these answers to proposals; what it writes and sends, in order."""
-    done, answer = [], Mock(side_effect=answers)
+    done, effects, answer = [], [], Mock(side_effect=answers)
     replica = Mock(wake_ms=lambda: 2**62)
-    replica.handle = lambda event, _now_ms: answer() if isinstance(event, Received) else []
+    replica.take = lambda _event, _now_ms: effects.extend(answer())
+    replica.handle = lambda _tick, _now_ms: [effects.pop(0) for _ in list(effects)]
     journal = Mock(write=lambda *_: done.append("write"), begin_watch=lambda: done.append("watch"))
     network = Mock(broadcast=lambda *_: done.append("send"))
     driver = Driver(replica, journal, network, **CALLBACKS)
