@@ -23,6 +23,9 @@ can double its rate, and these do not pay:
   to 350 ms for a checkpoint.
 - A write-ahead log of 16 MB for the journal instead of 2 MB. Writes take as long on average, and
   the one that fills the log takes 33 ms instead of 6.
+- Sending the links and votes for a pair's first block to the leaders, and to the others with the
+  second vote. A block of five validators takes about 5% less processor time, but orders wait up to
+  6% longer in the simulator. `fifty-two` has no gap between pairs, and gains nothing.
 
 At 100 orders a second, a block takes 16 to 20 ms of that machine's processor time, two thirds of it
 in the agreement's process. In `mirror-most` that process fills a core, a quarter of it with

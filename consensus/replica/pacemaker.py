@@ -21,7 +21,8 @@ class Pacemaker:
     """Follows the events of a round, and computes its deadlines in local milliseconds.
 
     Patience grows with each round in a row that ended without a quorum certificate. Blocks and
-    links that leave by themselves are `pause_ms` further apart than `timing` says.
+    links that leave by themselves are `pause_ms` further apart than `timing` says. A node that
+    `is_occupied` keeps to pairs.
     """
 
     def __init__(self, timing: Timing) -> None:
@@ -29,6 +30,7 @@ class Pacemaker:
         # An operator's longer interval holds between any two blocks, so they form no pairs.
         self._is_paired = timing.block_interval_ms <= BLOCK_INTERVAL_MS
         self.pause_ms = 0
+        self.is_occupied = False
         self.pause_ms_max = timing.round_timeout_ms // _PAUSES_A_TIMEOUT
         self._pairs = Pairs(2 * timing.block_interval_ms)
         self.patience = Patience()
@@ -57,7 +59,8 @@ class Pacemaker:
         """A higher round begins."""
         self.enter(now_ms)
         if self._is_paired:
-            self._pairs.enter(round_, now_ms, min(2 * self.pause_ms, self.pause_ms_max))
+            pause_ms = min(2 * self.pause_ms, self.pause_ms_max)
+            self._pairs.enter(round_, now_ms, pause_ms, is_occupied=self.is_occupied)
         if self.is_after_gap:
             self.will_not_vote()
 

@@ -3,7 +3,9 @@
 If rounds are quicker than the interval between blocks, the spare time has to pass somewhere. After
 each block, it delays an envelope three times. Here it passes once, as a *gap* before the reports
 for a pair are sent. The number of blocks a second stays, and with it the duration of every limit
-that counts blocks. If rounds are slow there is no gap, and each block orders as well.
+that counts blocks. If distance makes rounds slow, there is no gap, and each block orders as well.
+If work does, the validator keeps to pairs: with envelopes in the second block, the first would be
+final only when those are verified and journaled, too.
 
 Source: docs/internals/consensus.md, Pairs.
 """
@@ -15,20 +17,16 @@ class Pairs:
     entered_ms   when the first round of the current pair was entered
     earliest_ms  when that pair may begin
     due_ms       the same with this validator's pause
+    has_gap      whether there is, or was, a gap before that pair, if only one of no length
     """
 
     def __init__(self, period_ms: int) -> None:
         self._period_ms = period_ms
         self._round_entered_ms = 0
-        self.is_first_round = False
+        self.is_first_round = self.has_gap = False
         self.entered_ms = self.earliest_ms = self.due_ms = 0
 
-    @property
-    def has_gap(self) -> bool:
-        """Whether there is, or was, time to spare before the current pair."""
-        return self.due_ms > self.entered_ms
-
-    def enter(self, round_: int, now_ms: int, pause_ms: int) -> None:
+    def enter(self, round_: int, now_ms: int, pause_ms: int, *, is_occupied: bool = False) -> None:
         """Follow the replica into a round; an even one schedules the next pair."""
         self.is_first_round = round_ % 2 == 0
         if self.is_first_round:
@@ -36,6 +34,7 @@ class Pairs:
             self.entered_ms = now_ms
             self.earliest_ms = max(now_ms, following_ms)
             self.due_ms = max(now_ms, following_ms + pause_ms)
+            self.has_gap = is_occupied or self.due_ms > now_ms
         self._round_entered_ms = now_ms
 
     def _began_ms(self, now_ms: int) -> int:

@@ -247,7 +247,7 @@ class Driver:
     def _handle_inbox(self, now_ms: int) -> list[consensus.Effect]:
         self._check_clock()
         if not self._clock.is_virtual:
-            self._replica.slow_down(self._pace.pause_ms())
+            self._replica.slow_down(self._pace.pause_ms(), is_occupied=self._pace.is_occupied)
         for _ in range(min(len(self._inbox), EVENTS_PER_FLUSH_MAX)):
             self._take(self._inbox.popleft(), now_ms)
         self._counts["events"] += 1

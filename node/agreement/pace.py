@@ -25,6 +25,7 @@ OWN_CORE_PERCENT_MIN = 75  # of its busy time; a loop that runs so much has a co
 SHARED_CORE_PERCENT_MAX = 35  # one that runs so little may make the longest pause
 BUSY_PERCENT_MIN = 40  # of its time; a loop that is less busy makes no pause
 BUSY_PERCENT_MAX = 80  # one that is so busy makes the longest
+OCCUPIED_PERCENT_MIN = 40  # of its time; a loop that runs so much keeps blocks in pairs
 SAMPLE_S = 0.1  # the share is measured over so long, or longer
 HALF_LIFE_S = 0.5  # what was measured so long ago counts half
 
@@ -66,6 +67,11 @@ class Pace(trio.abc.Instrument):
         own = _between(running_percent, SHARED_CORE_PERCENT_MAX, OWN_CORE_PERCENT_MIN)
         factor: float = (OWN_CORE_PAUSE_MS_MAX / PAUSE_MS_MAX) ** own
         return round(pause_ms * factor)
+
+    @property
+    def is_occupied(self) -> bool:
+        """Whether the loop's own work, and not waiting, takes much of its time."""
+        return 100 * self._running_share >= OCCUPIED_PERCENT_MIN
 
     def _sample(self) -> None:
         """Update the shares of its time in which the loop has work, and in which it runs."""

@@ -103,6 +103,19 @@ def test_slow_rounds_leave_no_gap(round_ms, has_gap):
     assert pairs.has_gap == has_gap
 
 
+def test_occupied_validators_keep_pairs_though_rounds_are_slow():
+    def share_in_second_blocks(is_occupied):
+        world = network(delay_ms=(14, 16))
+        for member in world.members:
+            member.replica.slow_down(0, is_occupied=is_occupied)
+        trade(world, 1_000)
+        sizes = list(map(len, world.members[0].batches))
+        second = [size for block, size in zip(blocks(world), sizes, strict=True) if block.round % 2]
+        return sum(second) / sum(sizes)
+
+    assert share_in_second_blocks(True) < 0.7 * share_in_second_blocks(False)
+
+
 @pytest.mark.long
 @pytest.mark.parametrize(
     "pauses_ms", sized([(0, 30, 200, 200)], [(0, 0, 0, 0), (0, 0, 0, 200), (0, 30, 200, 200)])

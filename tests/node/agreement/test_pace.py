@@ -42,6 +42,15 @@ def test_the_pause_grows_with_the_share_of_time_that_is_used():
     assert pauses(*((10, share) for share in shares)) == pytest.approx(expected, abs=1)
 
 
+@pytest.mark.parametrize(("running_share", "is_occupied"), [(0.3, False), (0.5, True)])
+async def test_only_its_own_work_occupies_a_loop(autojump_clock, running_share, is_occupied):
+    pace = Pace(lambda: running_share * autojump_clock.current_time())
+    with pace.measuring():
+        await trio.sleep(5)
+        pace.pause_ms()
+    assert pace.is_occupied == is_occupied
+
+
 def test_one_long_piece_of_work_slows_nothing():
     assert pauses((5, 0.05), (0.2, 1.0)) == [0, 0]
 
