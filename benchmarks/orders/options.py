@@ -4,7 +4,7 @@ import re
 from argparse import ArgumentParser, ArgumentTypeError, Namespace
 from dataclasses import replace
 
-from benchmarks.orders.scenarios import SCENARIOS, SECONDS, Scenario
+from benchmarks.orders.scenarios import BASELINE, SCENARIOS, SECONDS, Scenario
 from benchmarks.support.releases import Release, UnknownRevision, check_out
 from outcry.devnet.aged.size import AgedSize
 
@@ -44,7 +44,7 @@ def add_against(parser: ArgumentParser) -> None:
         "--against",
         type=_release,
         metavar="REVISION",
-        help="measure a git revision in the same run, such as f3b2682",
+        help="measure a git revision in the same run, such as 311628b",
     )
 
 
@@ -88,6 +88,10 @@ def _setting(text: str) -> str:
 
 def _release(revision: str) -> Release:
     try:
-        return check_out(revision)
+        release = check_out(revision)
     except UnknownRevision as error:
         raise ArgumentTypeError(str(error)) from None
+    run = release.tree / "benchmarks" / "orders" / "run.py"
+    if not run.exists() or "is_aged" not in run.read_text():
+        raise ArgumentTypeError(f"{revision} reports too little; name {BASELINE} or a later one")
+    return release

@@ -93,7 +93,7 @@ _ALL = (
     Scenario("mirror-1000", 1_000, aims={"mean_ms": 70}, ratios={BASELINE: {"mean_ms": 0.75}}),
     Scenario(
         "mirror-most",
-        6_000,
+        12_000,
         aims={"executed": 10_000, "memory_mb": 500},
         ratios={BASELINE: {"executed": 2}},
         saturates=True,

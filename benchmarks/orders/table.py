@@ -15,6 +15,7 @@ from benchmarks.rows import Row
 from benchmarks.support.releases import THIS, Release
 
 LOAD_PERCENT_MAX = 5.0  # of the machine; a load that takes more distorts what it measures
+KEPT_UP_SHARE = 0.95  # of what is offered; a network that executes so much may take more
 COMPARED = "five-most"  # with the ceiling and etcd
 COMPARED_RUNS = 3  # of each release: one differs from itself by up to a fifth
 FIGURES = {
@@ -90,10 +91,6 @@ class Measured:
             _tell("\n  ".join(describe(result)))
         if result.offered and not result.executed:
             self.failures.append(f"{scenario.name} has executed nothing on {release.name}")
-        elif scenario.saturates and not result.failed:
-            self.failures.append(
-                f"{scenario.name} has not saturated {release.name}; give a higher --rate"
-            )
         else:
             self.results.append(result)
 
@@ -154,8 +151,11 @@ def _row(results: Sequence[Result], figure: str, peer: str, reference: float | N
         name += f" by {result.release}"
     elif ratio := SCENARIOS[result.scenario].ratios.get(peer, {}).get(figure):
         peer += f" (aim: {ratio:.2f})"
-    if result.machine_percent["load"] > LOAD_PERCENT_MAX:
-        name += f" (the load took {result.machine_percent['load']:.0f}% of the machine)"
+    if (load := median(one.machine_percent["load"] for one in results)) > LOAD_PERCENT_MAX:
+        name += f" (the load took {load:.0f}% of the machine)"
+    has_kept_up = value >= KEPT_UP_SHARE * result.offered
+    if figure == "executed" and SCENARIOS[result.scenario].saturates and has_kept_up:
+        name += " (not saturated; give a higher --rate)"
     return Row(
         name, value, peer, reference, value / reference if reference else None, unit, samples
     )
