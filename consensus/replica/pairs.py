@@ -4,8 +4,8 @@ If rounds are quicker than the interval between blocks, the spare time has to pa
 each block, it delays an envelope three times. Here it passes once, as a *gap* before the reports
 for a pair are sent. The number of blocks a second stays, and with it the duration of every limit
 that counts blocks. If distance makes rounds slow, there is no gap, and each block orders as well.
-If work does, the validator keeps to pairs: with envelopes in the second block, the first would be
-final only when those are verified and journaled, too.
+But an occupied validator keeps to pairs at any distance: with envelopes in the second block, the
+first would be final only when those are verified and journaled, too.
 
 Source: docs/internals/consensus.md, Pairs.
 """

@@ -546,7 +546,7 @@ class Replica:
     def slow_down(self, pause_ms: int, *, is_occupied: bool = False) -> None:
         """Leave so much more time between two blocks, until the next call: this node is short of
         it. There is no pause while more envelopes have their places than one batch holds. If the
-        node `is_occupied`, rounds are slow because of its work, and not of distance."""
+        node `is_occupied` with its own work, it keeps to pairs."""
         self._pacemaker.is_occupied = is_occupied
         self._pacemaker.pause_ms = min(pause_ms, self._pacemaker.pause_ms_max)
 
