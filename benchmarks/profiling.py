@@ -26,6 +26,8 @@ can double its rate, and these do not pay:
 - Sending the links and votes for a pair's first block to the leaders, and to the others with the
   second vote. A block of five validators takes about 5% less processor time, but orders wait up to
   6% longer in the simulator. `fifty-two` has no gap between pairs, and gains nothing.
+- Recording an empty block together with the orders that follow it. A block takes at most 5% less,
+  but reads and the features' services wait for each block to be recorded.
 
 At 100 orders a second, a block takes 16 to 20 ms of that machine's processor time, two thirds of it
 in the agreement's process. In `mirror-most` that process fills a core, a quarter of it with
