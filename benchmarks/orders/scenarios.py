@@ -108,7 +108,8 @@ _ALL = (
         "five-100", 100, is_mirror=False, aims={"mean_ms": 120}, ratios={BASELINE: {"mean_ms": 0.4}}
     ),
     _FIVE_MOST,
-    replace(_FIVE_MOST, name="five-many", accounts=2_000, ratios={}),
+    # In short epochs, the seals would expire while so many accounts authorize their keys.
+    replace(_FIVE_MOST, name="five-many", accounts=2_000, is_hourly=True, ratios={}),
     Scenario("five-far", 100, is_mirror=False, delay_ms=25, aims={"mean_ms": 290}),
     Scenario(
         "attester",
