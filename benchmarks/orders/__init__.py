@@ -5,9 +5,9 @@
 
 `scenarios` lists the loads, and `run` measures one.
 
-A new network has a devnet's settings and 100 accounts, or 2,000 in `five-many`. After 2 s of
-warming up, the load lasts 30 s, in which an epoch ends. Nodes are unchanged, except that they do
-not search for a snapshot.
+A new network has a devnet's settings and 100 accounts. After 2 s of warming up, the load lasts 30
+s, in which an epoch ends. `five-many` has 2,000 accounts, and epochs of an hour. Nodes are
+unchanged, except that they do not search for a snapshot.
 
 - A request leaves at a random instant of each 20 ms, with all envelopes of that time; if these are
   too many for one, several leave together. Clients that send a request for each envelope cost a
