@@ -82,16 +82,16 @@ from outcry.consensus.replica.pauses import Pauses
 from outcry.consensus.replica.pending import PendingEffects
 from outcry.consensus.replica.proposer import Proposer
 from outcry.consensus.replica.quick_timeout import QuickTimeout
+from outcry.consensus.replica.recovery import Recovery
 from outcry.consensus.replica.rest import WAKE_BYTES_MAX, Rest, Wake
 from outcry.consensus.replica.safety import slot_key
 from outcry.consensus.replica.state import BLOCK_KIND, PROPOSAL_KIND, Genesis, Journal, ReplicaState
 from outcry.consensus.replica.tail import tail_of
 from outcry.consensus.replica.tree import Node
-from outcry.consensus.replica.watch import WATCH_MARGIN_MS, Watch
 from outcry.consensus.report import LINKS_WANTED_BYTES_MAX, LinksWanted, ReportLink, decode_link
 from outcry.consensus.restart import check_certified, check_restart, restart_in
 from outcry.consensus.set_agreement import SET_VOTE_BYTES_MAX, SetVote
-from outcry.consensus.states import Learned, Voice
+from outcry.consensus.states import Voice
 from outcry.consensus.timing import Timing
 from outcry.primitives import codec
 from outcry.primitives.ipfs.dagcbor import NotDagCbor
@@ -169,9 +169,9 @@ class Replica:
         self._proposer = Proposer(self._state, self._evidence, self._pacemaker)
         self._rest = Rest(self._state, self._proposer, self._pacemaker, timing)
         self._quick = QuickTimeout(self._state, self._proposer, self._pacemaker)
-        self._watch: Watch | None = None
-        self._resumed_ms = 0  # later than all that was stored, even if the clock is behind
+        self._clocks = Clocks()
         self._marking = Marking(self._state)
+        self._recovery = Recovery(self._state, self._marking, self._clocks)
         self._pending = PendingEffects(self._state, self._evidence)
         self._attester = Attester(self._state, self._pending)
         self._missing = MissingBlock(self._state)
@@ -186,7 +186,6 @@ class Replica:
         self._links_wanted = Pauses(LINKS_WANTED_PAUSE_MS)
         # For operators
         self._meter = Meter(genesis.committee)
-        self._clocks = Clocks()
         self._signed = Counter[Slot]()
 
     # Starting
@@ -238,10 +237,7 @@ class Replica:
         either is over.
         Errors: `JournalContradiction` if the entries are not this validator's or do not decode.
         """
-        if voice is not Voice.SPEAKING and self._state.reporter is not None:
-            self._watch = Watch(now_ms, self._clocks)
-            self._state.voice = voice
-            self._resumed_ms = max(now_ms, self._state.tree.tip.time_ms + WATCH_MARGIN_MS)
+        self._recovery.begin(voice, now_ms)
         self._attester.restore(journal)
         try:
             self._pending.extend(self._state.restore(journal))
@@ -390,12 +386,12 @@ class Replica:
     @property
     def is_asking(self) -> bool:
         """Whether it signs nothing before `MarksArrived` has shown what it signed."""
-        return self._state.voice is Voice.ASKING
+        return self._recovery.is_asking
 
     @property
     def is_answered(self) -> bool:
         """Whether a quorum has said what this validator signed before it was started."""
-        return self._watch is None or (not self.is_asking and self._marking.has_quorum)
+        return self._recovery.is_answered
 
     @property
     def is_resting(self) -> bool:
@@ -506,40 +502,21 @@ class Replica:
         Effects: at a quorum, signs from now on. If the journal lacks something, it watches.
         Source: docs/internals/consensus.md, Journal recovery.
         """
-        state, effects, answers = self._state, list[Effect](), arrived.answers
-        if arrived.epoch != state.committee.epoch:
+        epoch, effects = self._state.committee.epoch, list[Effect]()
+        if arrived.epoch != epoch:
             return []  # they are asked again
-        for place, marks in answers:
-            if marks is not None and marks.epoch > state.committee.epoch:
+        for place, marks in arrived.answers:
+            if marks is not None and marks.epoch > epoch:
                 effects += self._meet_epoch(marks.epoch, place, now_ms)
-        if state.is_behind:
-            return effects
-        self._marking.count(answers)
-        if not self.is_asking:
-            return effects
-        mark = self._marking.first_lacking(answers)
-        if mark is not None:
-            state.learn(Learned.SOMETHING_LACKS)
-            return [*effects, WatchBegan(mark)]
-        if self._marking.has_quorum and self._replaces_no_block(arrived.anchored_height):
-            state.learn(Learned.NOTHING_LACKS)
-            self._watch = None
-            self._pending.append(WatchEnded())
-            self._speak(now_ms)
+        match self._recovery.conclude(arrived):
+            case WatchBegan() as began:
+                effects.append(began)
+            case WatchEnded() as ended:
+                self._pending.append(ended)
+                self._rest.stay_awake()
+                self._pacemaker.start(now_ms)
+                self._repeat_round(now_ms)
         return effects
-
-    def _replaces_no_block(self, anchored_height: int | None) -> bool:
-        """Whether the others sign anyway, or the next block would be above the vault's."""
-        if self._marking.do_others_speak or self._state.tree.tip.time_ms > self._resumed_ms:
-            return True
-        certified_height = self.height_of(self._state.safety.high_qc.block)
-        return anchored_height is not None and certified_height >= anchored_height
-
-    def _speak(self, now_ms: int) -> None:
-        """Sign from now on, in the middle of an epoch."""
-        self._rest.stay_awake()
-        self._pacemaker.start(now_ms)
-        self._repeat_round(now_ms)
 
     # The clock
 
@@ -756,8 +733,7 @@ class Replica:
         """
         self._state.insert(block, parent)
         self._keep(block)
-        if self._watch is not None and not self.is_asking:
-            self._watch.look(self._state.own_index, block, parent.time_ms)
+        self._recovery.look(block, parent)
 
     def _keep(self, block: Block) -> None:
         """Make a block of the tree durable: after a blackout of all validators, the voters of a
@@ -1227,11 +1203,8 @@ class Replica:
         state = self._state
         over = state.committee.epoch
         self._pending.extend(state.hand_over(handover, end))
-        fresh = self._watch is not None and self._watch.ends_with(end.time_ms)
-        if fresh and not (self.is_asking or state.is_behind):
-            self._watch = None
-            state.learn(Learned.FRESH)
-            self._pending.append(WatchEnded())
+        if ended := self._recovery.begin_epoch(end.time_ms):
+            self._pending.append(ended)
         self._pending.append(Persist(self._begun(handover)))
         self._pending.append(EpochStarted(state.committee.epoch, end.height, state.committee.set))
         self._orphans = {c: b for c, b in self._orphans.items() if b.epoch > over}
@@ -1351,8 +1324,7 @@ class Replica:
             self._quick.heard_news()
         self._rest.hear_link(link, now_ms)
         self._marking.reported(link)
-        if self.is_asking and link.time_ms > self._resumed_ms:
-            self._marking.note_speaking(sender)
+        self._recovery.hear(link, sender)
         self._hear_clock(link, now_ms)
         gap = self._state.links.gap(sender)
         if gap is None or not self._links_wanted.permits(sender, now_ms):
