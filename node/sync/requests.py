@@ -21,6 +21,7 @@ from outcry.node.agreement.members import Members
 from outcry.node.execution.batch import Batch, decode_batch
 from outcry.node.faults import HistoryPruned
 from outcry.node.orders.unsealing.unsealing import Unsealing
+from outcry.node.sync.hedging import first_answer
 from outcry.node.sync.push.buffer import PushedBatches
 from outcry.node.sync.wire import (
     ENVELOPES_WANTED_ITEMS_MAX,
@@ -234,14 +235,17 @@ class Sync:
     async def _ask_chain(self, targets: list[str]) -> tuple[str, int, ChainAnswer] | None:
         """The first of these peers that answers, the height that it was asked for, its answer."""
         self._counts["chain_requests"] += 1
-        for target in targets:
+
+        async def ask(target: str) -> tuple[str, int, ChainAnswer] | None:
             above = max(self._replica.height, self._reached.get(target, 0))
             wire = codec.encode(ChainWanted(above))
             answer: ChainAnswer | None = await self._ask(target, PROTOCOL_CHAIN, wire, ChainAnswer)
             if answer is not None:
                 return target, above, answer
             self._reached.pop(target, None)
-        return None
+            return None
+
+        return await first_answer(ask, targets)
 
     # Envelopes
 
@@ -258,18 +262,19 @@ class Sync:
             self._fetching.difference_update(ids)
 
     async def _fetch_some(self, ids: list[bytes], reporters: list[int]) -> None:
-        wanted = list(ids)
-        for target in [self._members.peer_id(place) for place in reporters]:
-            wire = codec.encode(EnvelopesWanted(wanted))
+        found: dict[bytes, bytes] = {}
+
+        async def ask(target: str) -> bool | None:
+            wire = codec.encode(EnvelopesWanted([item for item in ids if item not in found]))
             packed = await self._ask(target, PROTOCOL_ENVELOPES, wire, Packed)
             known = {envelope_id(item, self._network_id): item for item in packed or ()}
-            found = [known[item] for item in wanted if item in known]
-            if found and self.arrived is not None:
-                self._counts["envelopes"] += len(found)
-                await self.arrived(found)
-            wanted = [item for item in wanted if item not in known]
-            if not wanted:
-                return
+            found.update((item, known[item]) for item in ids if item in known)
+            return found.keys() >= set(ids) or None
+
+        await first_answer(ask, [self._members.peer_id(place) for place in reporters])
+        if found and self.arrived is not None:
+            self._counts["envelopes"] += len(found)
+            await self.arrived(list(found.values()))
 
     # Batches
 
