@@ -16,6 +16,7 @@ from tests.sizes import sized
 
 pytestmark = [pytest.mark.cluster, pytest.mark.long]
 TRIES, LACKING_MIN = sized((1, 1), (10, 6))
+SPARE_TRIES = 5  # a copy lacks nothing if the epoch ends between its votes and its restart
 EPOCH_MS = 10_000
 BYSTANDER = "v0"
 
@@ -26,7 +27,7 @@ async def test_backups_restored_at_random_moments_contradict_nothing(outcry_clus
     )
     chance = random.Random(19)
     genesis = load_genesis(cluster.layout.genesis)
-    for number in range(TRIES):
+    for number in range(TRIES + SPARE_TRIES):
         name = f"v{1 + number % 3}"
         async with trio.open_nursery() as nursery:
             plan = LoadPlan(rate=10, seconds=6, accounts=2, spare=name)
@@ -41,7 +42,9 @@ async def test_backups_restored_at_random_moments_contradict_nothing(outcry_clus
         await until(lambda name=name: is_signing(cluster, name))
         for node in cluster.state.nodes:
             assert await metric(cluster, node.name, "outcry_consensus_evidence") == 0, number
-    lacked = sum(times_lacking(cluster, node.name) for node in cluster.state.nodes)
+        lacked = sum(times_lacking(cluster, node.name) for node in cluster.state.nodes)
+        if number + 1 >= TRIES and lacked >= LACKING_MIN:
+            break
     assert lacked >= LACKING_MIN, "the copies were not older than what was signed"
 
 
