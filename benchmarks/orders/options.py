@@ -4,7 +4,7 @@ import re
 from argparse import ArgumentParser, ArgumentTypeError, Namespace
 from dataclasses import replace
 
-from benchmarks.orders.scenarios import BASELINE, SCENARIOS, SECONDS, Scenario
+from benchmarks.orders.scenarios import SCENARIOS, SECONDS, Scenario
 from benchmarks.support.releases import Release, UnknownRevision, check_out
 from outcry.devnet.aged.size import AgedSize
 
@@ -88,10 +88,6 @@ def _setting(text: str) -> str:
 
 def _release(revision: str) -> Release:
     try:
-        release = check_out(revision)
+        return check_out(revision)
     except UnknownRevision as error:
         raise ArgumentTypeError(str(error)) from None
-    run = release.tree / "benchmarks" / "orders" / "run.py"
-    if not run.exists() or "is_aged" not in run.read_text():
-        raise ArgumentTypeError(f"{revision} reports too little; name {BASELINE} or a later one")
-    return release

@@ -2,6 +2,7 @@
 
 import subprocess
 import sys
+from functools import cache
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -10,10 +11,14 @@ from msgspec.structs import replace
 
 from benchmarks.orders.options import arguments_for
 from benchmarks.orders.run import Result
-from benchmarks.orders.scenarios import Scenario
+from benchmarks.orders.scenarios import BASELINE, Scenario
 from benchmarks.support.releases import Release
 
 _NAMES = "from benchmarks.orders.scenarios import SCENARIOS; print(*SCENARIOS)"
+
+
+class ReportsTooLittle(Exception):
+    """A release's benchmark lacks figures that are compared."""
 
 
 class _Report(msgspec.Struct):
@@ -23,16 +28,25 @@ class _Report(msgspec.Struct):
 def measure_release(scenario: Scenario, release: Release) -> Result | None:
     """The result of one run; None if the release has no such scenario.
 
-    Errors: `CalledProcessError`, after the release's own message.
+    Errors: `CalledProcessError`, after the release's own message; `ReportsTooLittle`.
     """
-    python = [*release.prefix, sys.executable]
-    if scenario.name not in subprocess.check_output([*python, "-c", _NAMES], text=True).split():
+    if scenario.name not in _scenario_names(release):
         return None
     print(f"{release.name} runs its own benchmark:", file=sys.stderr, flush=True)
     with TemporaryDirectory() as folder:
         report = Path(folder) / "report.json"
         arguments = [*arguments_for(scenario), f"--json={report}"]
-        command = [*python, "-m", "benchmarks.orders", *arguments]
+        command = [*release.prefix, sys.executable, "-m", "benchmarks.orders", *arguments]
         subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
-        (result,) = msgspec.json.decode(report.read_bytes(), type=_Report).results
+        try:
+            (result,) = msgspec.json.decode(report.read_bytes(), type=_Report).results
+        except msgspec.ValidationError as error:
+            advice = f"name {BASELINE} or a later revision"
+            raise ReportsTooLittle(f"{release.name}: {error}; {advice}") from None
     return replace(result, release=release.name)
+
+
+@cache
+def _scenario_names(release: Release) -> list[str]:
+    command = [*release.prefix, sys.executable, "-c", _NAMES]
+    return subprocess.check_output(command, text=True).split()
