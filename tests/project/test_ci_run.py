@@ -45,7 +45,7 @@ def test_the_last_line_says_how_each_part_ended(tmp_path, failing, status):
     done = run_ci(tmp_path, **failing)
     assert done.returncode == status, done.stderr
     *parts, missing = done.stdout.splitlines()[-1].split("; ")
-    assert missing.startswith("without kubo postgresql ")  # nothing brings the extras here
+    assert missing.startswith("without anvil kubo ")  # nothing brings the extras here
     for target, told in zip(TARGETS, parts, strict=True):
         code = failing.get(target.replace("-", "_"))
         ended = f" FAILED with status {code}" if code else ": "
