@@ -28,6 +28,8 @@ can double its rate, and these do not pay:
   6% longer in the simulator. `fifty-two` has no gap between pairs, and gains nothing.
 - Recording an empty block together with the orders that follow it. A block takes at most 5% less,
   but reads and the features' services wait for each block to be recorded.
+- Giving the indexer only idle time. `makers` waits up to a quarter less on two cores, but a
+  saturated node would have to refuse queries of its history, or answer them with rows missing.
 
 At 100 orders a second, a block takes 16 to 20 ms of that machine's processor time, two thirds of it
 in the agreement's process. In `mirror-most` that process fills a core, a quarter of it with
