@@ -15,7 +15,8 @@ class Blocks:
 
     def __init__(self, feed: Feed) -> None:
         self._feed = feed
-        self._waiting = trio.lowlevel.ParkingLot()
+        self.upcoming = trio.Event()
+        """Is set by the next block. A task that takes it before it reads the state misses none."""
 
     async def run(self) -> None:
         """Until cancelled."""
@@ -23,11 +24,12 @@ class Blocks:
             with self._feed.subscribe() as updates:
                 async for update in updates:
                     if isinstance(update, BlockUpdate):
-                        self._waiting.unpark_all()
+                        self.upcoming.set()
+                        self.upcoming = trio.Event()
 
     async def next(self) -> None:
         """Return when one more has been executed."""
-        await self._waiting.park()
+        await self.upcoming.wait()
 
     async def until_executed(self, is_over: Callable[[], bool]) -> None:
         """Wait for an envelope of the node's own, but not for ever."""

@@ -55,7 +55,7 @@ async def keep(path: Path, network: bytes, keeper: Keeper, loans: Loans, blocks:
     """Write the file whenever the keeper has a new key, until cancelled."""
     written = b""
     while True:
-        watch = loans.watch
+        next_block, watch = blocks.upcoming, loans.watch
         if watch.key is not None and watch.key.public != written and keeper.holds_key(watch):
             public = watch.key.public
             data = codec.encode(_Kept(network, keeper.account, watch.key, watch.former))
@@ -66,7 +66,7 @@ async def keep(path: Path, network: bytes, keeper: Keeper, loans: Loans, blocks:
                 meaning = "without that file this node's operator cannot run outcry exit-settle"
                 log.warning("watch_keys_unsaved", reason=str(error), meaning=meaning)
                 await trio.sleep(RETRY_S)
-        await blocks.next()
+        await next_block.wait()
 
 
 def keeper_from(path: Path, keys: NodeKeys) -> Keeper:

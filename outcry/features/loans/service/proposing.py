@@ -67,14 +67,13 @@ class Proposer:
         """Until cancelled."""
         await self._resume()
         while True:
-            height = self._exchange.height
+            next_block = blocks.upcoming
             if is_ready() and self._keeper.holds_key(self._loans.watch):
                 await self._look()
                 await self._propose_in_turn(blocks)
                 if not self.watcher.unread:  # a restart must try those positions again
                     await self._progress.save_if_due(self.watcher.record)
-            if self._exchange.height == height:
-                await blocks.next()
+            await next_block.wait()
 
     async def _resume(self) -> None:
         if saved := await self._progress.load(open_pool(self._exchange)[0].log):

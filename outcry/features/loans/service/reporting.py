@@ -34,9 +34,12 @@ async def report(
     is_ready: Callable[[], bool],
 ) -> None:
     """Until cancelled. `overdue` gives the secrets that are to be exposed."""
+    secrets: list[bytes] = []
     while True:
+        next_block, just_exposed = blocks.upcoming, secrets  # `overdue` lags behind their block
         actions: list[Action] = keeper.duties(loans.watch) if is_ready() else []
-        if is_ready() and (secrets := overdue()[:EXPOSED_ITEMS_MAX]):
+        due = overdue() if is_ready() else []
+        if secrets := [one for one in due if one not in just_exposed][:EXPOSED_ITEMS_MAX]:
             log.warning("positions_exposed", count=len(secrets), meaning="nobody liquidated them")
             actions.append(Expose(secrets))
         try:
@@ -51,4 +54,4 @@ async def report(
                 meaning=f"the node's account 0x{account.address.hex()} needs a deposit, or time",
             )
             await trio.sleep(RETRY_S)
-        await blocks.next()
+        await next_block.wait()
