@@ -20,6 +20,10 @@ _NAMES = "from benchmarks.orders.scenarios import SCENARIOS; print(*SCENARIOS)"
 class ReportsTooLittle(Exception):
     """A release's benchmark lacks figures that are compared."""
 
+    def __init__(self, release: Release, why: str) -> None:
+        advice = f"name {BASELINE} or a later revision"
+        super().__init__(f"{release.name} reports too little ({why}); {advice}")
+
 
 class _Report(msgspec.Struct):
     results: tuple[Result]
@@ -41,12 +45,13 @@ def measure_release(scenario: Scenario, release: Release) -> Result | None:
         try:
             (result,) = msgspec.json.decode(report.read_bytes(), type=_Report).results
         except msgspec.ValidationError as error:
-            advice = f"name {BASELINE} or a later revision"
-            raise ReportsTooLittle(f"{release.name}: {error}; {advice}") from None
+            raise ReportsTooLittle(release, str(error)) from None
     return replace(result, release=release.name)
 
 
 @cache
 def _scenario_names(release: Release) -> list[str]:
+    if not (release.tree / "benchmarks" / "orders" / "scenarios.py").exists():
+        raise ReportsTooLittle(release, "it has no benchmark of orders")
     command = [*release.prefix, sys.executable, "-c", _NAMES]
     return subprocess.check_output(command, text=True).split()

@@ -8,7 +8,7 @@ from statistics import median
 
 from benchmarks.ceiling import Ceiling, measure_ceiling
 from benchmarks.orders.etcd import Etcd, is_installed, measure_etcd
-from benchmarks.orders.releases import measure_release
+from benchmarks.orders.releases import ReportsTooLittle, measure_release
 from benchmarks.orders.run import Result, measure
 from benchmarks.orders.scenarios import ETCD, SCENARIOS, Scenario
 from benchmarks.rows import Row
@@ -80,6 +80,8 @@ class Measured:
     def _measure(self, scenario: Scenario, release: Release) -> None:
         try:
             result = measure(scenario) if release == THIS else measure_release(scenario, release)
+        except ReportsTooLittle as error:
+            sys.exit(str(error))
         except Exception:  # noqa: BLE001  # guard: one run must not cost the whole table
             traceback.print_exc()
             self.failures.append(f"{scenario.name} has failed on {release.name}; read why above")
