@@ -21,7 +21,6 @@ from outcry.node.agreement.members import Members
 from outcry.node.execution.batch import Batch, decode_batch
 from outcry.node.faults import HistoryPruned
 from outcry.node.orders.unsealing.unsealing import Unsealing
-from outcry.node.sync.hedging import first_answer
 from outcry.node.sync.push.buffer import PushedBatches
 from outcry.node.sync.wire import (
     ENVELOPES_WANTED_ITEMS_MAX,
@@ -50,6 +49,8 @@ if TYPE_CHECKING:
 log = structlog.get_logger(__name__)
 
 REQUEST_DEADLINE_MS = 5_000
+NAMED_PEER_MS_MAX = 1_000  # for the validator that should have a missing block; then others are
+#                            asked, and it again with the whole deadline
 POLL_MS = 200  # how often a node without a seat and without a parent asks for new blocks
 QUIET_MS_MAX = 2_000  # a validator to which nothing became final for so long asks, too
 FALLBACK_PEERS_MAX = 8  # peers that are no validators, asked when the others brought nothing
@@ -107,6 +108,7 @@ class Sync:
         self._wanted: FetchChain | None = None
         self._wake = trio.Event()
         self._polling = trio.CancelScope()  # around what a validator asks after a silence
+        self._overdue = ""  # the last validator that has missed `NAMED_PEER_MS_MAX`
         self._reached: dict[str, int] = {}  # by peer: its uncommitted blocks are held so far
         self._fetching: set[bytes] = set()
         self._shares_asked: set[tuple[str, int]] = set()  # peer and height of open requests
@@ -193,14 +195,24 @@ class Sync:
         """Fetch until no peer has more. A silent peer is passed over, and so is one whose answer
         brought nothing although there must be something. With `only` no other peer is asked."""
         misses_max = 1 if peer is None and not only else CHAIN_MISSES_MAX
-        misses, first, previous = 0, [] if peer is None else [peer], ""
+        misses, previous = 0, "" if peer is None else self._members.peer_id(peer)
+        found = await self._ask_named(previous) if previous else None
         while misses < misses_max and self.driver is not None:
             height = self._replica.height
-            found = await self._ask_chain([only] if only else self._targets(first, previous))
+            found = found or await self._ask_chain([only] if only else self._targets(previous))
             if found is None or await self._follow(self.driver, *found):
                 return
             misses = 0 if self._replica.height > height else misses + 1
-            first, previous = [], found[0]
+            found, previous = None, found[0]
+
+    async def _ask_named(self, peer: str) -> tuple[str, int, ChainAnswer] | None:
+        """`_ask_chain` for a moment, because votes wait meanwhile. A dead link shows only after
+        seconds, so a peer that was overdue is not asked first again."""
+        if peer != self._overdue:
+            with trio.move_on_after(NAMED_PEER_MS_MAX / 1_000):
+                return await self._ask_chain([peer])
+            self._overdue = peer
+        return None
 
     async def _follow(self, driver: Driver, peer: str, above: int, answer: ChainAnswer) -> bool:
         """Take one peer's answers for as long as its turn lasts; whether it has no more blocks.
@@ -235,17 +247,14 @@ class Sync:
     async def _ask_chain(self, targets: list[str]) -> tuple[str, int, ChainAnswer] | None:
         """The first of these peers that answers, the height that it was asked for, its answer."""
         self._counts["chain_requests"] += 1
-
-        async def ask(target: str) -> tuple[str, int, ChainAnswer] | None:
+        for target in targets:
             above = max(self._replica.height, self._reached.get(target, 0))
             wire = codec.encode(ChainWanted(above))
             answer: ChainAnswer | None = await self._ask(target, PROTOCOL_CHAIN, wire, ChainAnswer)
             if answer is not None:
                 return target, above, answer
             self._reached.pop(target, None)
-            return None
-
-        return await first_answer(ask, targets)
+        return None
 
     # Envelopes
 
@@ -262,19 +271,18 @@ class Sync:
             self._fetching.difference_update(ids)
 
     async def _fetch_some(self, ids: list[bytes], reporters: list[int]) -> None:
-        found: dict[bytes, bytes] = {}
-
-        async def ask(target: str) -> bool | None:
-            wire = codec.encode(EnvelopesWanted([item for item in ids if item not in found]))
+        wanted = list(ids)
+        for target in [self._members.peer_id(place) for place in reporters]:
+            wire = codec.encode(EnvelopesWanted(wanted))
             packed = await self._ask(target, PROTOCOL_ENVELOPES, wire, Packed)
             known = {envelope_id(item, self._network_id): item for item in packed or ()}
-            found.update((item, known[item]) for item in ids if item in known)
-            return found.keys() >= set(ids) or None
-
-        await first_answer(ask, [self._members.peer_id(place) for place in reporters])
-        if found and self.arrived is not None:
-            self._counts["envelopes"] += len(found)
-            await self.arrived(list(found.values()))
+            found = [known[item] for item in wanted if item in known]
+            if found and self.arrived is not None:
+                self._counts["envelopes"] += len(found)
+                await self.arrived(found)
+            wanted = [item for item in wanted if item not in known]
+            if not wanted:
+                return
 
     # Batches
 
@@ -292,7 +300,7 @@ class Sync:
             self.pushed.reject(height)
         request = codec.encode(BatchesWanted(height, BATCHES_AHEAD_ITEMS_MAX))
         while not missing <= found.keys():
-            for target in self._with_sources(self._targets([]), height):
+            for target in self._with_sources(self._targets(), height):
                 await self._ask_batches(target, request, height)
                 found |= self._from_ahead(height, missing)
                 if missing <= found.keys():
@@ -348,7 +356,7 @@ class Sync:
         if proofs := await self._pushed_proofs(height):
             return proofs
         request = codec.encode(BatchesWanted(height, BATCHES_AHEAD_ITEMS_MAX))
-        targets = self._targets([])
+        targets = self._targets()
         if self._replica.height >= height + FAR_BEHIND_HEIGHTS:
             random.shuffle(targets)  # or validators with wrong proofs would precede all other nodes
         else:
@@ -414,22 +422,20 @@ class Sync:
 
     # All
 
-    def _targets(self, first: list[int], previous: str = "") -> list[str]:
-        """Peer ids: the validators `first`, then other connected validators, then a few others.
+    def _targets(self, previous: str = "") -> list[str]:
+        """Peer ids: the connected validators, then a few others.
 
         A node that was away for long knows none of the present validators, and what it asks for
         proves itself, whichever peer answers. Each group is in a random order: faulty peers can
         cause requests, and could time them so that a rotation always reaches one of their own.
         The peer `previous` has just had its turn, and is the last of its group.
         """
-        preferred = [self._members.peer_id(place) for place in first]
         connected = [peer for peer in self._network.peers() if peer.connected]
         random.shuffle(connected)
         connected.sort(key=lambda peer: peer.peer_id == previous)
         validators = [peer.peer_id for peer in connected if peer.validator is not None]
         strangers = [peer.peer_id for peer in connected if peer.validator is None]
-        others = validators + strangers[:FALLBACK_PEERS_MAX]
-        return preferred + [target for target in others if target not in preferred]
+        return validators + strangers[:FALLBACK_PEERS_MAX]
 
     async def _ask(self, peer: str, protocol: str, request: bytes, shape: Any) -> Any:
         """One answer, or None when the peer is away, refuses, or answers nonsense."""

@@ -1,96 +1,73 @@
-"""A peer that does not answer costs a voter a moment, and not the deadline of its request."""
+"""A silent peer costs a voter a moment, and a slow one is still heard if only it has the blocks."""
 
 from types import SimpleNamespace
 
 import pytest
 import trio
 
-from outcry.consensus import FetchChain, FetchEnvelopes
+from outcry.consensus import FetchChain
 from outcry.consensus.certificate import QuorumCertificate
-from outcry.exchange import envelope_id
-from outcry.node.sync.requests import REQUEST_DEADLINE_MS, Sync
-from outcry.node.sync.wire import PROTOCOL_CHAIN, ChainAnswer
+from outcry.node.sync.requests import NAMED_PEER_MS_MAX, REQUEST_DEADLINE_MS, Sync
+from outcry.node.sync.wire import ChainAnswer
 from outcry.primitives import codec
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.ipfs.cid import cid_of
-from tests.waiting import until
 
-NETWORK, WIRE = bytes(32), b"an envelope"
-BLOCKS = ChainAnswer([b"a block"], QuorumCertificate(1, 1, cid_of(b"a block"), []), False)
-DEADLINE_S = REQUEST_DEADLINE_MS / 1_000
-SILENT = 1_000
+CERTIFICATE = QuorumCertificate(1, 1, cid_of(b"a block"), [])
+DEADLINE_S, PATIENCE_S = REQUEST_DEADLINE_MS / 1_000, NAMED_PEER_MS_MAX / 1_000
+PROMPT, SLOW, SILENT = 0.02, 0.9 * DEADLINE_S, 1_000
 
 
 class Peers:
-    """Validators that need so many seconds to answer, over one link that their answers share."""
+    """Validators that need so many seconds to answer. Those that are `behind` have no block."""
 
-    def __init__(self, *seconds):
-        self.seconds, self.asked, self.sending, self.came = seconds, [], 0, []
-        replica = SimpleNamespace(height=0, is_resting=True)
+    def __init__(self, nursery, *seconds, behind=()):
+        self.seconds, self.behind, self.asked = seconds, behind, []
+        self.replica = SimpleNamespace(height=0, is_resting=True)
         members = SimpleNamespace(peer_id=str, is_member=True)
-        self.sync = Sync(self, replica, members, None, NETWORK)
-        self.sync.arrived = self.arrived
-
-        def post(event):
-            replica.height += 1
-            self.came.append(event)
-
-        self.sync.driver = SimpleNamespace(post=post, waits_for_execution=False)
+        self.sync = Sync(self, self.replica, members, None, bytes(32))
+        self.sync.driver = SimpleNamespace(post=self.take, waits_for_execution=False)
+        nursery.start_soon(self.sync.run)
 
     def peers(self):
         places = range(len(self.seconds))
         return [SimpleNamespace(peer_id=str(at), connected=True, validator=at) for at in places]
 
-    async def request(self, peer, protocol, *_, **__):
-        self.asked.append(int(peer))
-        left_s = self.seconds[int(peer)]
-        self.sending += 1
-        try:
-            with trio.move_on_after(DEADLINE_S):
-                while left_s > 0:
-                    await trio.sleep(0.01)
-                    left_s -= 0.01 / self.sending
-        finally:
-            self.sending -= 1
-        if left_s > 0:
+    async def request(self, peer, *_, **__):
+        self.asked.append(place := int(peer))
+        await trio.sleep(min(self.seconds[place], DEADLINE_S))
+        if self.seconds[place] > DEADLINE_S:
             raise RemoteFault("no answer")
-        return codec.encode(BLOCKS if protocol == PROTOCOL_CHAIN else [WIRE])
+        blocks = [] if place in self.behind else [b"a block"]
+        return codec.encode(ChainAnswer(blocks, CERTIFICATE, False))
 
-    async def arrived(self, wires):
-        self.came += wires
+    def take(self, arrived):
+        self.replica.height += len(arrived.blocks)
 
-    async def fetch_blocks(self):
-        async with trio.open_nursery() as nursery:
-            nursery.start_soon(self.sync.run)
-            self.sync.want_chain(FetchChain(0, 0))
-            await until(lambda: self.came)
-            nursery.cancel_scope.cancel()
-
-    async def fetch_envelopes(self):
-        reporters = tuple(range(len(self.seconds)))
-        await self.sync.fetch_envelopes(FetchEnvelopes((envelope_id(WIRE, NETWORK),), reporters))
-
-
-either = pytest.mark.parametrize("fetch", [Peers.fetch_blocks, Peers.fetch_envelopes])
+    async def seconds_for_a_block(self):
+        """Want a block of the first peer again and again, as a replica does, until it has come."""
+        began_s, height = trio.current_time(), self.replica.height
+        with trio.fail_after(60):
+            while self.replica.height == height:
+                self.sync.want_chain(FetchChain(0, height))
+                await trio.sleep(0.06)
+        return trio.current_time() - began_s
 
 
-@either
-async def test_another_peer_is_asked_while_the_first_is_silent(fetch, autojump_clock):
-    peers = Peers(SILENT, 0.02, 0.02)
-    await fetch(peers)
-    assert len(peers.came) == 1
-    assert autojump_clock.current_time() < DEADLINE_S / 10
+async def test_a_silent_peer_delays_one_request_by_a_moment(nursery, autojump_clock):  # noqa: ARG001
+    peers = Peers(nursery, SILENT, PROMPT, PROMPT)
+    assert await peers.seconds_for_a_block() < PATIENCE_S + 0.2
+    for _ in range(5):
+        assert await peers.seconds_for_a_block() < 0.2
 
 
-@either
-async def test_a_prompt_peer_is_the_only_one_that_is_asked(fetch, autojump_clock):  # noqa: ARG001
-    peers = Peers(0.02, 0.02, 0.02)
-    await fetch(peers)
-    assert (len(peers.came), peers.asked) == (1, [0])
+async def test_a_prompt_peer_is_the_only_one_that_is_asked(nursery, autojump_clock):  # noqa: ARG001
+    peers = Peers(nursery, PROMPT, PROMPT, PROMPT)
+    await peers.seconds_for_a_block()
+    assert peers.asked == [0]
 
 
-@either
-async def test_an_answer_that_needs_the_whole_link_still_comes(fetch, autojump_clock):  # noqa: ARG001
-    peers = Peers(*[0.9 * DEADLINE_S] * 3)
-    await fetch(peers)
-    assert len(peers.came) == 1
+@pytest.mark.parametrize("others", [0, 1, 2, 5])
+async def test_quick_peers_without_blocks_do_not_hide_a_slow_one(others, nursery, autojump_clock):  # noqa: ARG001
+    peers = Peers(nursery, SLOW, *[PROMPT] * others, behind=range(1, others + 1))
+    assert await peers.seconds_for_a_block() < 4 * DEADLINE_S
