@@ -203,7 +203,7 @@ class Sync:
             if found is None or await self._follow(self.driver, *found):
                 return
             misses = 0 if self._replica.height > height else misses + 1
-            found, previous = None, found[0]
+            previous, found = found[0], None
 
     async def _ask_named(self, peer: str) -> tuple[str, int, ChainAnswer] | None:
         """`_ask_chain` for a moment, because votes wait meanwhile. A dead link shows only after
