@@ -49,8 +49,7 @@ if TYPE_CHECKING:
 log = structlog.get_logger(__name__)
 
 REQUEST_DEADLINE_MS = 5_000
-NAMED_PEER_MS_MAX = 1_000  # for the validator that should have a missing block; then others are
-#                            asked, and it again with the whole deadline
+NAMED_PEER_MS_MAX = 1_000  # for the validator that should have a block; then all are asked in turn
 POLL_MS = 200  # how often a node without a seat and without a parent asks for new blocks
 QUIET_MS_MAX = 2_000  # a validator to which nothing became final for so long asks, too
 FALLBACK_PEERS_MAX = 8  # peers that are no validators, asked when the others brought nothing
