@@ -79,7 +79,8 @@ def keep_watch_keys(path, keeper, loans):
                 scope.cancel()
                 await trio.sleep_forever()
 
-            await keeping.keep(path, NETWORK, keeper, loans, SimpleNamespace(next=end))
+            blocks = SimpleNamespace(upcoming=SimpleNamespace(wait=end))
+            await keeping.keep(path, NETWORK, keeper, loans, blocks)
 
     trio.run(once, clock=trio.testing.MockClock(autojump_threshold=0))
 
