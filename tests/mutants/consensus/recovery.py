@@ -21,9 +21,8 @@ from tests.mutants.registry import Mutant, patched
 def ask_only_the_one_that_was_named() -> AbstractContextManager[None]:
     targets = Sync._targets
 
-    def first_only(self, first, previous=""):
-        self.named = first or self.__dict__.get("named") or targets(self, first, previous)
-        return self.named
+    def first_only(self, previous=""):
+        return [previous] if previous else targets(self)
 
     return patched((Sync, "_targets", first_only))
 
