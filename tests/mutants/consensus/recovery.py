@@ -22,7 +22,8 @@ def ask_only_the_one_that_was_named() -> AbstractContextManager[None]:
     targets = Sync._targets
 
     def first_only(self, previous=""):
-        return [previous] if previous else targets(self)
+        self.named = [previous] if previous else self.__dict__.get("named") or targets(self)
+        return self.named
 
     return patched((Sync, "_targets", first_only))
 
