@@ -79,8 +79,8 @@ class Recovery:
         tree = self._state.tree
         if self._marking.do_others_speak or tree.tip.time_ms > self._resumed_ms:
             return True
-        certified = tree.get(self._state.safety.high_qc.block) or tree.tip
-        return anchored_height is not None and certified.height >= anchored_height
+        certified_height = tree.height_of(self._state.safety.high_qc.block)
+        return anchored_height is not None and certified_height >= anchored_height
 
     def _end(self, learned: Learned) -> WatchEnded:
         self._watch = None

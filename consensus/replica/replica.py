@@ -400,8 +400,7 @@ class Replica:
 
     def height_of(self, block: bytes) -> int:
         """The height of a block that is held above the committed tip, or else that of the tip."""
-        tree = self._state.tree
-        return (tree.get(block) or tree.tip).height
+        return self._state.tree.height_of(block)
 
     def ordered_by(self, envelope: bytes) -> int | None:
         """The committed height, if a batch up to it has held this envelope."""

@@ -106,6 +106,10 @@ class BlockTree:
     def get(self, cid: bytes) -> Node | None:
         return self._nodes.get(cid)
 
+    def height_of(self, cid: bytes) -> int:
+        """The height of a block that is held, or else that of the committed tip."""
+        return (self.get(cid) or self.tip).height
+
     def insert(self, node: Node) -> bool:
         """Add a node whose parent is known; whether there was room."""
         if len(self._nodes) >= BLOCKS_ITEMS_MAX:
