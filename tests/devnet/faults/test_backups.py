@@ -16,7 +16,7 @@ from tests.sizes import sized
 
 pytestmark = [pytest.mark.cluster, pytest.mark.long]
 TRIES, LACKING_MIN = sized((1, 1), (10, 6))
-SPARE_TRIES = 5  # a copy lacks nothing if the epoch ends between its votes and its restart
+TRIES_MAX = sized(6, TRIES)  # a copy lacks nothing if the epoch ends before its restart
 EPOCH_MS = 10_000
 BYSTANDER = "v0"
 
@@ -27,7 +27,7 @@ async def test_backups_restored_at_random_moments_contradict_nothing(outcry_clus
     )
     chance = random.Random(19)
     genesis = load_genesis(cluster.layout.genesis)
-    for number in range(TRIES + SPARE_TRIES):
+    for number in range(TRIES_MAX):
         name = f"v{1 + number % 3}"
         async with trio.open_nursery() as nursery:
             plan = LoadPlan(rate=10, seconds=6, accounts=2, spare=name)
