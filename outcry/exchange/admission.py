@@ -56,6 +56,7 @@ REGISTRATIONS_PER_ENVELOPE_MAX: Final = 1  # their proofs cost milliseconds; mor
 _EXITS: Final = frozenset(
     {CancelAfter}.union(*(one.exits + one.coupled for one in FEATURE_OF.values())) - {Place}
 )
+_SLOW: Final = frozenset(kind for kind in FEATURE_OF if kind.is_slow)
 
 ACTIONS: Final[Any] = Annotated[
     list[Union[tuple(FEATURE_OF)]],  # type: ignore[misc]  # noqa: UP007  # made of the features
@@ -170,10 +171,10 @@ def unsealed(admitted: Admitted, plain: bytes | None) -> Admitted | Void:
     """
     try:
         actions = decode_actions(plain or b"")
-        check_kinds(kinds := [type(action) for action in actions])
+        check_kinds(kinds := list(map(type, actions)))
     except MalformedEnvelope:
         return Void(admitted.id, SealedWrongly.code, admitted)
-    if any(kind.is_slow for kind in set(kinds)):
+    if not _SLOW.isdisjoint(kinds):
         return Void(admitted.id, SealedWrongly.code, admitted)
     return Admitted(admitted.id, admitted.transaction, tuple(actions))
 

@@ -9,7 +9,6 @@ one hides its actions until its place in the sequence is fixed. The owner can al
 directly, which needs no such key. `exchange.admission` says whether bytes are one of these.
 """
 
-from dataclasses import dataclass
 from functools import lru_cache
 from typing import Annotated, final
 
@@ -169,8 +168,7 @@ WITHDRAW = TypedMessage(
 )
 
 
-@dataclass(frozen=True, slots=True)
-class Admitted:
+class Admitted(msgspec.Struct, frozen=True, gc=False):
     """A transaction whose bytes and signature are right.
 
     `actions` is empty for an authorization, for a sealed envelope until it is opened, and for a
@@ -182,16 +180,14 @@ class Admitted:
     actions: tuple[Action, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class Refused:
+class Refused(msgspec.Struct, frozen=True, gc=False):
     """Bytes that came into a batch but are not a valid transaction, and the fault's code."""
 
     id: bytes
     code: str
 
 
-@dataclass(frozen=True, slots=True)
-class Void(Refused):
+class Void(Refused, frozen=True):
     """A sealed envelope that has its place, and nothing to execute: its nonce is used up.
 
     With E112 its sender is at fault, and loses a bond. With E020 it was sealed to validators whose

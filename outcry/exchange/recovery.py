@@ -121,7 +121,8 @@ def _shortest_failing(exchange: Exchange, block: BlockInput, executes: Executes)
     count = bisect_left(range(len(items)), True, key=lambda end: fails(*items[:end]))
     kept = list(items[:count])
     if kept and isinstance(last := kept[-1], Admitted) and not _is_group(last):
-        cuts = [replace(last, actions=last.actions[:end]) for end in range(len(last.actions) + 1)]
+        ends = range(len(last.actions) + 1)
+        cuts = [Admitted(last.id, last.transaction, last.actions[:end]) for end in ends]
         place = bisect_left(cuts, True, hi=len(cuts) - 1, key=lambda cut: fails(*kept[:-1], cut))
         kept[-1] = cuts[place]
     return with_only(kept)

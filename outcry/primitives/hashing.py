@@ -20,11 +20,10 @@ def digest(domain: str, network: bytes, *parts: bytes) -> bytes:
 
     Each part is preceded by its length, so the boundaries between parts are part of the hash.
     """
-    state = sha256(_prefix(domain, network))
+    pieces = [_prefix(domain, network)]
     for part in parts:
-        state.update(_encode_length(len(part)))
-        state.update(part)
-    return state.digest()
+        pieces += _encode_length(len(part)), part
+    return sha256(b"".join(pieces)).digest()
 
 
 def digest_each(domain: str, network: bytes, parts: Iterable[bytes]) -> list[bytes]:

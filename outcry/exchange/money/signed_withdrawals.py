@@ -9,7 +9,6 @@ most one of the two is executed. Clients use the time in nanoseconds, so no node
 """
 
 from bisect import insort
-from dataclasses import replace
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Admitted, SignedWithdrawal
@@ -82,7 +81,7 @@ class SignedWithdrawals(Feature):
         used = self._nonces.setdefault(request.owner, [])
         insort(used, request.nonce)
         del used[:-NONCES_PER_OWNER_ITEMS_MAX]
-        return replace(admitted, actions=(self._action(request),))
+        return Admitted(admitted.id, request, (self._action(request),))
 
     def _action(self, request: SignedWithdrawal) -> Withdraw:
         """The withdrawal in the exchange's units. Errors: `InvalidWithdrawal`."""

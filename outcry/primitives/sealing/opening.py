@@ -6,7 +6,8 @@ its polynomial and any of them that reach the threshold give this key; if none d
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+
+import msgspec
 
 from outcry.primitives.sealing.allocation import Allocation
 from outcry.primitives.sealing.faults import BadOpening
@@ -14,8 +15,7 @@ from outcry.primitives.sealing.sealed import Group, Sealed, check_shares, commit
 from outcry.primitives.sealing.shamir import KEY_BYTES, PRIME, SHARE_BYTES, combine, deal
 
 
-@dataclass(frozen=True)
-class Opening:
+class Opening(msgspec.Struct, frozen=True, gc=False):
     """The verdict on a sealed envelope, and what convinces others of it.
 
     plain  the payload; None when the envelope is void, because it was sealed wrongly

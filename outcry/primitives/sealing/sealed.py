@@ -8,7 +8,9 @@ import secrets
 from bisect import bisect_left
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
+from functools import cached_property
 from hashlib import sha256, shake_256
+from typing import NamedTuple
 
 from nacl.bindings import (
     crypto_aead_xchacha20poly1305_ietf_ABYTES,
@@ -31,8 +33,10 @@ _LENGTH_BYTES = 2
 PLAIN_BYTES_MAX = PADDED_BYTES[-1] - _LENGTH_BYTES  # longer: refused with E023
 _COMMITMENT_BYTES = 32
 _COMMITTED = b"outcry/seal/commitment/1%b%c%b"  # context, place, its shares
+_PAD = b"outcry/seal/box/1%b%c%b%b"  # context, place, ephemeral key, shared secret
 _X25519_BYTES = 32  # private keys, public keys and what two of them agree on
 TAG_BYTES = crypto_aead_xchacha20poly1305_ietf_ABYTES
+_CIPHER_BYTES = frozenset(size + TAG_BYTES for size in PADDED_BYTES)
 _NONCE = bytes(crypto_aead_xchacha20poly1305_ietf_NPUBBYTES)  # fixed: a key encrypts only once
 
 
@@ -46,6 +50,31 @@ class Group:
     epoch: int
     keys: tuple[bytes, ...]
     allocation: Allocation
+
+    @cached_property
+    def sizes(self) -> tuple[int, int]:
+        """The bytes of a seal's commitments, and those of its boxes."""
+        allocation = self.allocation
+        return _COMMITMENT_BYTES * len(allocation.holders), SHARE_BYTES * allocation.total
+
+    @cached_property
+    def holders(self) -> dict[int, "_Holder"]:
+        """Where a seal has the parts of each place that holds shares."""
+        points = self.allocation.points
+        return {
+            place: _Holder(
+                slice(_COMMITMENT_BYTES * number, _COMMITMENT_BYTES * (number + 1)),
+                slice(SHARE_BYTES * (points[place][0] - 1), SHARE_BYTES * points[place][-1]),
+                SHARE_BYTES * len(points[place]),
+            )
+            for number, place in enumerate(self.allocation.holders)
+        }
+
+
+class _Holder(NamedTuple):
+    commitment: slice
+    box: slice
+    share_bytes: int
 
 
 class Sealed(Record):
@@ -120,12 +149,8 @@ def check_shape(sealed: Sealed, group: Group) -> None:
 
     Errors: `BadSeal`.
     """
-    allocation = group.allocation
-    if (
-        len(sealed.commitments) != _COMMITMENT_BYTES * len(allocation.holders)
-        or len(sealed.boxes) != SHARE_BYTES * allocation.total
-        or len(sealed.cipher) - TAG_BYTES not in PADDED_BYTES
-    ):
+    sizes = len(sealed.commitments), len(sealed.boxes)
+    if sizes != group.sizes or len(sealed.cipher) not in _CIPHER_BYTES:
         raise BadSeal(group.epoch)
 
 
@@ -141,11 +166,9 @@ def open_box(sealed: Sealed, context: bytes, group: Group, place: int, private: 
 def open_box_by(sealed: Sealed, context: bytes, group: Group, place: int, secret: bytes) -> bytes:
     """`open_box` with the `secret` that the private key and the ephemeral one `agree` on, which is
     nearly all of the work. Errors: `BadBox`."""
-    points = group.allocation.points[place]
-    if not points:
+    if (holder := group.holders.get(place)) is None:
         return b""
-    box = sealed.boxes[SHARE_BYTES * (points.start - 1) : SHARE_BYTES * (points.stop - 1)]
-    shares = _crypt(box, secret, sealed.ephemeral, context, place)
+    shares = _crypt(sealed.boxes[holder.box], secret, sealed.ephemeral, context, place)
     if not check_shares(sealed, context, group, place, shares):
         raise BadBox(place)
     return shares
@@ -153,11 +176,10 @@ def open_box_by(sealed: Sealed, context: bytes, group: Group, place: int, secret
 
 def check_shares(sealed: Sealed, context: bytes, group: Group, place: int, shares: bytes) -> bool:
     """Whether `shares` are all those of the validator at `place`, by its commitment."""
-    holders = group.allocation.holders
-    if place not in holders or len(shares) != SHARE_BYTES * group.allocation.shares[place]:
+    holder = group.holders.get(place)
+    if holder is None or len(shares) != holder.share_bytes:
         return False
-    start = _COMMITMENT_BYTES * holders.index(place)
-    expected = sealed.commitments[start : start + _COMMITMENT_BYTES]
+    expected = sealed.commitments[holder.commitment]
     return sha256(_COMMITTED % (context, place, shares)).digest() == expected
 
 
@@ -223,7 +245,5 @@ def _crypt(shares: bytes, secret: bytes, ephemeral: bytes, context: bytes, place
     It needs no tag, because the commitment says whether the right shares came out. The ephemeral
     key is bound as bytes, because X25519 takes several encodings for one key.
     """
-    bound = b"outcry/seal/box/1" + context + place.to_bytes(1, "big") + ephemeral
-    pad = shake_256(bound + secret).digest(len(shares))
-    mixed = int.from_bytes(shares, "big") ^ int.from_bytes(pad, "big")
-    return mixed.to_bytes(len(shares), "big")
+    pad = shake_256(_PAD % (context, place, ephemeral, secret)).digest(len(shares))
+    return (int.from_bytes(shares) ^ int.from_bytes(pad)).to_bytes(len(shares))

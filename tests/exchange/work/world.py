@@ -1,6 +1,6 @@
 """An exchange that holds so much money that 100 USD refill one unit a second."""
 
-from dataclasses import replace
+from msgspec.structs import replace
 
 from outcry.exchange import SealedEnvelope
 from outcry.exchange.types.actions import Cancel
