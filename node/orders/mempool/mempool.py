@@ -5,10 +5,10 @@ block can order it any more. What is here can be handed to any validator that ne
 vote; the driver journals it before this validator's report names it.
 """
 
-from collections import Counter, deque
-from collections.abc import Callable, Collection, Iterator
+from collections import defaultdict, deque
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
-from itertools import islice
+from itertools import islice, takewhile
 
 import msgspec
 
@@ -75,12 +75,11 @@ class Mempool:
         self._late: deque[tuple[int, bytes]] = deque()
         self._held: dict[bytes, Held] = {}
         self._wires: set[bytes] = set()
+        self._waiting: dict[bytes, Held] = {}  # in the order of their coming
         self._executed: deque[tuple[int, bytes]] = deque()
-        self._arrived: deque[tuple[int, bytes]] = deque()
-        self._done: set[bytes] = set()
         self._sealed: dict[bytes, int] = {}
-        self._pushed: Counter[int | None] = Counter()
-        self._pushed_bytes: Counter[int | None] = Counter()
+        self._pushed = defaultdict[int | None, int](int)
+        self._pushed_bytes = defaultdict[int | None, int](int)
         self._bytes = 0
         self._expired = 0
         self.large = LargeEnvelopes(owner_of)
@@ -106,13 +105,13 @@ class Mempool:
         self, wire: bytes, verdict: Admitted | Refused, height: int, sender: int | None = None
     ) -> Held | None:
         """Keep an envelope; None if it is not new here."""
-        if verdict.id in self._held:
+        name = verdict.id
+        if name in self._held:
             return None
-        held = self._held[verdict.id] = Held(wire, verdict, height, sender)
+        held = self._held[name] = self._waiting[name] = Held(wire, verdict, height, sender)
         self._wires.add(wire)
-        self._arrived.append((height, verdict.id))
-        if (ordered := self._ordered_by(verdict.id)) is not None:
-            self._late.append((ordered, verdict.id))
+        if (ordered := self._ordered_by(name)) is not None:
+            self._late.append((ordered, name))
         self._bytes += len(wire)
         self._count(held, 1)
         return held
@@ -157,62 +156,54 @@ class Mempool:
         """The bytes of up to `count_max` envelopes that were not executed, oldest first."""
         return [held.wire for held in islice(self.unexecuted(), count_max)]
 
-    def unexecuted(self) -> Iterator[Held]:
+    def unexecuted(self) -> Iterable[Held]:
         """Envelopes that were not executed, oldest first; not to be kept over a wait."""
-        return (held for envelope_id, held in self._held.items() if envelope_id not in self._done)
+        return self._waiting.values()
 
     def is_executed(self, envelope_id: bytes) -> bool:
         """Whether it was executed within `EXECUTED_HEIGHTS_MAX`."""
-        return envelope_id in self._done
+        return envelope_id in self._held and envelope_id not in self._waiting
 
     def executed(self, batch: Collection[bytes], height: int) -> list[bytes]:
-        """Note what the block at `height` executed; the ids of those dropped now."""
+        """Note what the block at `height` executed; the ids of all that wait no longer."""
         late = []  # came after their blocks, as from a validator that is behind
         while self._late and self._late[0][0] <= height:
             late.append(self._late.popleft()[1])
-        for envelope_id in (*batch, *late):
-            if envelope_id in self._held and envelope_id not in self._done:
-                self._done.add(envelope_id)
-                self._count(self._held[envelope_id], -1)
-                self._executed.append((height, envelope_id))
-        dropped = []
-        waiting_bytes = self._pushed_bytes.total()
-        while self._executed and (
-            self._executed[0][0] < height - EXECUTED_HEIGHTS_MAX
-            or len(self._executed) > EXECUTED_ITEMS_MAX
-            or self._bytes - waiting_bytes > EXECUTED_BYTES_MAX
+        for name in (*batch, *late):
+            if held := self._waiting.pop(name, None):
+                self._count(held, -1)
+                self._executed.append((height, name))
+        self._drop_executed(height)
+        others = self._expire(height) + late
+        self.passed(batch, others)
+        return [*batch, *others]
+
+    def _drop_executed(self, height: int) -> None:
+        executed, oldest = self._executed, height - EXECUTED_HEIGHTS_MAX
+        bytes_max = sum(self._pushed_bytes.values()) + EXECUTED_BYTES_MAX
+        while executed and (
+            len(executed) > EXECUTED_ITEMS_MAX or executed[0][0] < oldest or self._bytes > bytes_max
         ):
-            envelope_id = self._executed.popleft()[1]
-            self._done.discard(envelope_id)
-            dropped += self._drop(envelope_id)
-        while self._arrived:
-            arrived, envelope_id = self._arrived[0]
-            held = self._held.get(envelope_id)
-            # One that was executed, forgotten and came again has a later entry, too.
-            is_waiting = (
-                held is not None and held.height == arrived and envelope_id not in self._done
-            )
-            if is_waiting and arrived >= height - WAITING_HEIGHTS_MAX:
-                break
-            self._arrived.popleft()
-            if is_waiting:
-                self._expired += 1
-                self._count(self._held[envelope_id], -1)
-                dropped += self._drop(envelope_id)
-        self.passed(batch, dropped + late)
-        return dropped
+            self._drop(executed.popleft()[1])
+
+    def _expire(self, height: int) -> list[bytes]:
+        """Drop the envelopes that no block has ordered in time, and return their ids."""
+        oldest = height - WAITING_HEIGHTS_MAX
+        old = takewhile(lambda held: held.height < oldest, self._waiting.values())
+        names = [held.verdict.id for held in old]
+        for name in names:
+            self._count(self._waiting.pop(name), -1)
+            self._drop(name)
+        self._expired += len(names)
+        return names
+
+    def _drop(self, name: bytes) -> None:
+        wire = self._held.pop(name).wire
+        self._wires.discard(wire)
+        self._bytes -= len(wire)
 
     def statistics(self) -> MempoolStatistics:
-        waiting = len(self._held) - len(self._done)
-        return MempoolStatistics(len(self._held), self._bytes, waiting, self._expired)
-
-    def _drop(self, envelope_id: bytes) -> list[bytes]:
-        held = self._held.pop(envelope_id, None)
-        if held is None:
-            return []
-        self._wires.discard(held.wire)
-        self._bytes -= len(held.wire)
-        return [envelope_id]
+        return MempoolStatistics(len(self._held), self._bytes, len(self._waiting), self._expired)
 
 
 def _room(envelopes: int, size: int) -> float:

@@ -49,11 +49,11 @@ def test_an_envelope_is_kept_once():
 def test_an_executed_envelope_is_handed_out_for_some_heights():
     mempool = Mempool()
     name = hold(mempool, 1, 0)
-    assert mempool.executed([name], 10) == []
+    assert mempool.executed([name], 10) == [name], "the journal may forget it"
     assert mempool.is_executed(name)
     assert mempool.executed([], 10 + EXECUTED_HEIGHTS_MAX) == []
     assert name in mempool
-    assert mempool.executed([], 11 + EXECUTED_HEIGHTS_MAX) == [name]
+    assert mempool.executed([], 11 + EXECUTED_HEIGHTS_MAX) == []
     assert name not in mempool
 
 
@@ -100,8 +100,8 @@ def test_packing_keeps_order_and_bounds(wires):
 def test_executed_envelopes_never_fill_the_room_for_waiting_ones():
     mempool = Mempool()
     names = [hold(mempool, number, 0) for number in range(EXECUTED_ITEMS_MAX + 10)]
-    dropped = mempool.executed(names, 1)
-    assert dropped == names[:10]
+    mempool.executed(names, 1)
+    assert [name for name in names if name not in mempool] == names[:10]
     assert mempool.statistics().envelopes == EXECUTED_ITEMS_MAX
     assert mempool.statistics().waiting == 0
 
