@@ -26,6 +26,9 @@ class Listener:
     def progressed(self, progress: Progress) -> None:
         self._node.replica.progress = progress
 
+    def committed(self, height: int) -> None:
+        self._node.replica.height = height
+
     def epoch_began(self, epoch: Epoch) -> None:
         node, found = self._node, epoch.committee.set
         node.replica.begin(epoch)

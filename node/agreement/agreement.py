@@ -74,7 +74,7 @@ class Agreement:
         self._keys = keys
         self._network = genesis.network_id()
         self._execution = execution
-        self._progress = Progress()
+        self._progress, self._told_height = Progress(), 0
         self._observation = self._observation_hash = b""
         self._first_effects: list[consensus.Effect] = []
         self._unsigned = deque[tuple[consensus.Committee, int, bytes]](
@@ -185,7 +185,7 @@ class Agreement:
             if self.sync.sources is not None:
                 nursery.start_soon(self.sync.sources.run)
                 nursery.start_soon(self.sync.ask_sources)
-            nursery.start_soon(self.intake.push)
+            nursery.start_soon(self.intake.forwarder.run)
             nursery.start_soon(frames.run, self.driver)
             nursery.start_soon(self._watch_links)
 
@@ -195,7 +195,7 @@ class Agreement:
             self.driver.post(consensus.LinkUp(link.validator))
             self._execution.link_up()
             if self.members.is_member:
-                self.intake.repeat(link.validator)
+                self.intake.forwarder.repeat(link.validator)
 
     # What replica and driver ask for
 
@@ -221,7 +221,7 @@ class Agreement:
         was_member = self.members.is_member
         self._install_members()
         if was_member and not self.members.is_member:
-            self.intake.repeat_to_all()
+            self.intake.forwarder.repeat_to_all()
         if was_member != self.members.is_member:
             self._receiver.seat_changed()
         self._nursery.start_soon(self.intake.look_again)
@@ -266,10 +266,11 @@ class Agreement:
 
     def _tell_progress(self) -> None:
         replica = self.replica
+        if replica.height != self._told_height:
+            self._told_height = replica.height
+            self._execution.committed(replica.height)
         linked = self._observation_hash if replica.is_linked(self._observation) else b""
-        progress = Progress(
-            replica.height, replica.is_answered, self._is_signer_away, linked, replica.is_silent
-        )
+        progress = Progress(replica.is_answered, self._is_signer_away, linked, replica.is_silent)
         if progress != self._progress:
             self._progress = progress
             self._execution.progressed(progress)

@@ -17,7 +17,7 @@ from outcry import consensus
 from outcry.answers.orders import EnvelopeStatus
 from outcry.exchange import Admitted, Exchange, Refused
 from outcry.exchange.types.receipt import Receipt
-from outcry.node.ipc.channel import droppable
+from outcry.node.ipc.channel import droppable, unhurried
 from outcry.node.orders.admission_state import Checks
 from outcry.node.orders.mempool.batches import BatchSource
 from outcry.node.sync.push.tree import TreeNode
@@ -32,7 +32,6 @@ class Progress(NamedTuple):
     `linked` is the SHA-256 of the newest observation, once a link of the own report has it.
     """
 
-    height: int = 0
     is_answered: bool = False
     is_signer_away: bool = False
     linked: bytes = b""
@@ -128,6 +127,10 @@ class ExecutionInterface(Protocol):
     """Execution as the agreement sees it."""
 
     def progressed(self, progress: Progress) -> None: ...
+
+    @unhurried
+    def committed(self, height: int) -> None:
+        """Note the agreement's newest final height, before that block comes to be executed."""
 
     def epoch_began(self, epoch: Epoch) -> None:
         """Take an epoch, before any of its blocks."""

@@ -17,12 +17,9 @@ class ReplicaView:
         self.committee = committee
         self.sets: list[ValidatorSet] = []
         self.epoch_start: EpochStart | None = None
+        self.height = 0
         self.progress = Progress()
         self._checkpoints: dict[int, CheckpointCertificate] = {}
-
-    @property
-    def height(self) -> int:
-        return self.progress.height
 
     def is_linked(self, observation: bytes) -> bool:
         return self.progress.linked == sha256(observation).digest()

@@ -31,6 +31,7 @@ READ_BYTES_MAX = 1 << 18  # then other tasks have their turn
 _LENGTH = struct.Struct("<I")
 _NOTICE, _CALL, _CANCEL, _RETURN, _RAISE = range(5)
 _DROPPABLE: set[object] = set()
+_UNHURRIED: set[object] = set()
 
 T = TypeVar("T")
 
@@ -38,6 +39,12 @@ T = TypeVar("T")
 def droppable(method: T) -> T:
     """Mark a notice that is dropped while the other process is far behind with reading."""
     _DROPPABLE.add(method)
+    return method
+
+
+def unhurried(method: T) -> T:
+    """Mark a notice that wakes nobody: it leaves with the next message, such as a ping's reply."""
+    _UNHURRIED.add(method)
     return method
 
 
@@ -98,6 +105,8 @@ class Channel:
     def _sender(self, method: Callable[..., Any]) -> Callable[..., Any]:
         if inspect.iscoroutinefunction(method):
             return partial(self._call, method.__qualname__)
+        if method in _UNHURRIED:
+            return partial(self._enclose, method.__qualname__)
         return partial(self._offer if method in _DROPPABLE else self._notify, method.__qualname__)
 
     # Sending
@@ -109,6 +118,9 @@ class Channel:
     def _offer(self, name: str, /, *args: object, **keywords: object) -> None:
         if not self._is_congested:
             self._notify(name, *args, **keywords)
+
+    def _enclose(self, name: str, /, *args: object, **keywords: object) -> None:
+        self._queue(_NOTICE, 0, (name, args, keywords))
 
     def _notify(self, name: str, /, *args: object, **keywords: object) -> None:
         """Call a method in the other process without waiting for a reply.
@@ -139,10 +151,13 @@ class Channel:
         return reply.value
 
     def _send(self, kind: int, number: int, body: object) -> None:
+        self._queue(kind, number, body)
+        self._writer.unpark()
+
+    def _queue(self, kind: int, number: int, body: object) -> None:
         data = encode((kind, number, body))
         self._unsent += _LENGTH.pack(len(data))
         self._unsent += data
-        self._writer.unpark()
 
     async def _write(self) -> None:
         while True:

@@ -1,10 +1,11 @@
 """The cryptography of admission: the signature of each envelope, and this node's box in it."""
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterable
+from functools import partial
 
 import structlog
 
-from outcry.exchange import Admitted, Unproved, claimed, screen, screen_many
+from outcry.exchange import Admitted, Refused, Unproved, claimed, screen, screen_many
 from outcry.node.orders.admission.lane import Lane
 from outcry.node.orders.admission.workers import Workers
 from outcry.node.orders.unsealing.unsealing import Unsealing
@@ -17,8 +18,10 @@ log = structlog.get_logger(__name__)
 
 AT_ONCE_ITEMS_MAX = 12  # are verified without a thread, in about a millisecond
 VOUCHED_AT_ONCE_ITEMS_MAX = 32  # that workers have found right are read without a thread
+BOXES_AT_ONCE_ITEMS_MAX = 20  # that are tried again without a thread; most have a cached secret
 
-Screened = list[Admitted | Unproved | RemoteFault]
+Verdict = Admitted | Unproved | RemoteFault
+Screened = list[Verdict]
 
 
 class Screening:
@@ -53,6 +56,22 @@ class Screening:
     async def pushed(self, wires: Collection[bytes], lane: Lane) -> Screened:
         """Verdicts on what validators have pushed; the others may open what this node cannot."""
         return await self._screen(wires, lane, self._try_box)
+
+    async def shut(self, verdicts: Iterable[Verdict | Refused], lane: Lane) -> set[bytes]:
+        """The ids of those that this node could not help to open; its report says so."""
+        admitted = [verdict for verdict in verdicts if isinstance(verdict, Admitted)]
+        unsealing, epoch, failed = self._unsealing, -1, set[bytes]()
+        while epoch != unsealing.groups.newest:  # an epoch may begin meanwhile
+            epoch, unchecked = unsealing.groups.newest, unsealing.unchecked(admitted)
+            helps = partial(unsealing.helps, epoch=epoch)
+            found = await lane.run(helps, unchecked, BOXES_AT_ONCE_ITEMS_MAX)
+            failed = {one.id for one, is_open in zip(unchecked, found, strict=True) if not is_open}
+        return failed | unsealing.without_part(admitted, epoch)
+
+    def without_part(self, verdicts: Iterable[Verdict]) -> set[bytes]:
+        """`shut` of what was `offered` or `gossiped`, where a wrong box is a fault."""
+        admitted = (verdict for verdict in verdicts if isinstance(verdict, Admitted))
+        return self._unsealing.without_part(admitted, self._unsealing.groups.newest)
 
     async def _screen(
         self,

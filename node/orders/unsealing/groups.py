@@ -5,7 +5,6 @@ group = groups.opening(envelope, epoch)    # who can open it in a block of `epoc
 """
 
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import suppress
 from dataclasses import dataclass
 from typing import Protocol
 
@@ -67,24 +66,32 @@ class Groups:
             raise BadSeal(epoch)
         return known.group
 
-    def opening(self, locked: Locked, epoch: int) -> Group:
-        """Who opens what takes its place in `epoch`: it was sealed to those who decide in this
-        epoch, or did in the one before.
+    def deciding(self, sealed_to: int, epoch: int) -> Group | None:
+        """Who opens what takes its place in `epoch`, and was sealed to the set of another: those
+        who decide in this epoch, or did in the one before. None if it was sealed to neither.
 
         Where nothing was agreed on the set stays, and what was sealed to it in an older epoch, too.
-        Errors: `BadSeal`; such an envelope is void.
         """
         for deciding in (epoch, epoch - 1):
             known = self._known.get(deciding)
-            if known is not None and known.since <= locked.epoch <= deciding:
-                check_shape(locked.sealed, known.group)
+            if known is not None and known.since <= sealed_to <= deciding:
                 return known.group
-        raise BadSeal(epoch)
+        return None
+
+    def opening(self, locked: Locked, epoch: int) -> Group:
+        """Who opens this in `epoch`. Errors: `BadSeal`; such an envelope is void."""
+        if (group := self.deciding(locked.epoch, epoch)) is None:
+            raise BadSeal(epoch)
+        check_shape(locked.sealed, group)
+        return group
 
     def openable(
         self, items: Iterable[tuple[bytes, Locked]], epoch: int
     ) -> Iterator[tuple[bytes, Locked, Group]]:
         """Those of `items` by name that can be opened in `epoch`, and by whom."""
         for name, locked in items:
-            with suppress(BadSeal):
-                yield name, locked, self.opening(locked, epoch)
+            try:
+                group = self.opening(locked, epoch)
+            except BadSeal:
+                continue
+            yield name, locked, group

@@ -10,9 +10,10 @@ are given to any peer that asks: those who left the set with it, or have new key
 heard by themselves any more.
 """
 
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
-from typing import Protocol, TypeVar
+from dataclasses import dataclass
+from typing import Protocol
 
 import trio
 
@@ -22,6 +23,7 @@ from outcry.node.orders.unsealing.boxes import Boxes
 from outcry.node.orders.unsealing.groups import Groups, Locked
 from outcry.node.orders.unsealing.kept_shares import KeptShares
 from outcry.node.orders.unsealing.punctuality import Punctuality
+from outcry.node.orders.unsealing.sealed_batch import SealedBatch
 from outcry.node.sync.wire import (
     SHARES_BYTES_MAX,
     SHARES_WANTED_BYTES_MAX,
@@ -34,17 +36,7 @@ from outcry.node.validators.beacon import seed_in
 from outcry.p2p import Network
 from outcry.primitives import codec
 from outcry.primitives.codec import Malformed
-from outcry.primitives.sealing import (
-    SHARE_BYTES,
-    BadBox,
-    BadSeal,
-    Group,
-    Opening,
-    Sealed,
-    check_shares,
-    open_many,
-    verify_openings,
-)
+from outcry.primitives.sealing import BadBox, BadSeal, Opening
 
 HEIGHTS_AHEAD_MAX = 512  # shares for blocks further ahead are dropped, and asked for when needed
 EARLY_BYTES_MAX = 8 << 20  # of one validator for blocks that are not final here yet; likewise
@@ -53,8 +45,6 @@ REQUESTS_AHEAD_MAX = 2  # for a batch's shares before its turn: the first may fi
 PATIENCE_MS = 300  # then shares are asked for again, and others for what they have opened
 FOLLOWER_PATIENCE_MS = 40  # of a node that hears of no shares
 _MESSAGE_BYTES, _ITEM_BYTES = 512, 64  # that an object costs beside what it holds
-
-T = TypeVar("T")
 
 
 class PeerOpenings(Protocol):
@@ -88,56 +78,6 @@ class UnsealingStatistics:
     waiting: int
 
 
-@dataclass(slots=True)
-class _Sealed:
-    """An envelope or a seed that waits to be opened, see `Locked`: a context takes time to compute.
-
-    owed    who has said that it will help, as a bit mask by place
-    group   who can open it; None while that is not known here, and for ever if it is void
-    own     this node's shares
-    shares  those of all, checked, by place
-    """
-
-    epoch: int
-    context: bytes
-    sealed: Sealed
-    owed: int
-    group: Group | None = None
-    own: bytes = b""
-    shares: dict[int, bytes] = field(default_factory=dict)
-    opening: Opening | None = None
-
-
-@dataclass
-class _Batch:
-    """What is sealed in a final batch by name, in order.
-
-    early       messages that came before it was known who can open all of it
-    proofs      of a peer that has executed it, by name; not checked yet
-    requests    how often validators were asked to repeat their shares before its turn
-    """
-
-    epoch: int
-    items: dict[bytes, _Sealed]
-    early: dict[int, list[bytes]]
-    proofs: Mapping[bytes, bytes] = field(default_factory=dict)
-    requests: int = 0
-    is_fetched: bool = False
-
-    @property
-    def is_open(self) -> bool:
-        """Whether nothing is left to wait for."""
-        return all(item.group is None or item.opening is not None for item in self.items.values())
-
-    def shares(self) -> bytes:
-        """Those that are known, as `AllShares`: at most what opens everything."""
-        held = [item.shares for item in self.items.values()]
-        places = sorted(set().union(*held))
-        return codec.encode(
-            [SharesGiven(place, [item.get(place, b"") for item in held]) for place in places]
-        )
-
-
 class Unsealing:
     """One node's part in decrypting sealed envelopes.
 
@@ -149,14 +89,14 @@ class Unsealing:
         """The validators for which envelopes may be sealed, as far as agreement has come."""
         self._boxes = Boxes(consensus, private)
         self._network = network
-        self._batches: dict[int, _Batch] = {}
+        self._batches: dict[int, SealedBatch] = {}
         self._early: dict[int, dict[int, list[bytes]]] = {}
         self._early_bytes: dict[int, int] = {}
         self._released = KeptShares()
         self._known = KeptShares()
         self._newest = 0
         self._arrived = trio.Event()
-        self._counts = dict.fromkeys(("opened", "fetched", "void", "wrong"), 0)
+        self._counts = Counter(opened=0, fetched=0, void=0, wrong=0)
         self._punctuality = Punctuality()
         self.elsewhere: PeerOpenings | None = None
 
@@ -185,10 +125,6 @@ class Unsealing:
                 shares = self._boxes.open(envelope, group, self.groups, secret)
                 self._boxes.keep(verdict.id, shares)
 
-    def has_opened_box(self, verdict: Admitted) -> bool:
-        """Whether this node has its shares in an envelope, so that `helps` takes no time."""
-        return verdict.id in self._boxes
-
     def opens_seed(self, block: Block, network: bytes) -> bool:
         """Whether the seed in a proposal can be opened as far as this node sees: it votes for no
         other. Who holds no shares sees nothing wrong."""
@@ -200,28 +136,41 @@ class Unsealing:
             return False
         return True
 
-    def has_part(self, verdict: Admitted, epoch: int) -> bool:
-        """Whether an envelope was sealed to this node, too, or is open.
+    def unchecked(self, verdicts: Iterable[Admitted]) -> list[Admitted]:
+        """The sealed envelopes in which this node has not found its shares yet."""
+        return [
+            verdict
+            for verdict in verdicts
+            if isinstance(verdict.transaction, SealedEnvelope) and verdict.id not in self._boxes
+        ]
 
-        It was not if the node came into the set later, or has lost the keys that it had then.
+    def without_part(self, verdicts: Iterable[Admitted], epoch: int) -> set[bytes]:
+        """The ids of the envelopes that were sealed, but not to this node.
+
+        They were not if it came into the set later, or has lost the keys that it had then.
         """
-        envelope = verdict.transaction
-        if not isinstance(envelope, SealedEnvelope):
-            return True
-        try:
-            group = self.groups.opening(envelope, epoch)
-        except BadSeal:
-            return False
-        return self._boxes.part(group.epoch, self.groups) is not None
+        seals = {
+            verdict.id: verdict.transaction.epoch
+            for verdict in verdicts
+            if isinstance(verdict.transaction, SealedEnvelope)
+        }
+        foreign = {
+            sealed_to for sealed_to in set(seals.values()) if not self._has_part(sealed_to, epoch)
+        }
+        return {name for name in seals if seals[name] in foreign} if foreign else set()
+
+    def _has_part(self, sealed_to: int, epoch: int) -> bool:
+        group = self.groups.deciding(sealed_to, epoch)
+        return group is not None and self._boxes.part(group.epoch, self.groups) is not None
 
     def helps(self, verdict: Admitted, epoch: int) -> bool:
         """Whether this node will do its part in opening an envelope: its report says so."""
         try:
-            if not self.has_opened_box(verdict):
+            if verdict.id not in self._boxes:
                 self.vouch(verdict, epoch)
         except (BadSeal, BadBox):
             return False
-        return self.has_part(verdict, epoch)
+        return not self.without_part([verdict], epoch)
 
     # Once it has
 
@@ -236,36 +185,28 @@ class Unsealing:
         for place, shares in early.items():
             self._early_bytes[place] -= _cost(shares)
         if sealed:
-            items = {
-                name: _Sealed(item.epoch, item.context, item.sealed, openers.get(name, 0))
-                for name, item in sealed.items()
-            }
-            batch = self._batches[height] = _Batch(epoch, items, early)
+            batch = self._batches[height] = SealedBatch(epoch, sealed, openers, self._counts)
+            batch.early = early
             self._resolve(height, batch, self.groups)
             self._keep_proofs(height, batch)
             self._believe(batch, batch.proofs)
 
-    def _keep_proofs(self, height: int, batch: _Batch) -> None:
+    def _keep_proofs(self, height: int, batch: SealedBatch) -> None:
         """Keep a batch's proofs from the last answer of a peer, which the next answer replaces."""
         if self.elsewhere is not None and (proofs := self.elsewhere.proofs_at_hand(height)):
             wanted = {name: proofs[name] for name in proofs.keys() & batch.items.keys()}
             if sum(map(len, wanted.values())) <= PROOFS_BYTES_MAX:
                 batch.proofs = wanted
 
-    def _resolve(self, height: int, batch: _Batch, groups: Groups) -> None:
+    def _resolve(self, height: int, batch: SealedBatch, groups: Groups) -> None:
         """Find out who opens what, as far as `groups` know, and release own shares in that."""
-        found = False
-        for name, item in batch.items.items():
-            if item.group is not None:
-                continue
-            try:
-                item.group = groups.opening(item, batch.epoch)
-                found = True
-                item.own = self._boxes.pop(name) or self._boxes.open(item, item.group, groups)
-            except (BadSeal, BadBox):
-                continue  # after a bad box the others had better ones, or it would have no place
-        if not found:
+        if not (found := batch.resolve(groups)):
             return
+        for name, item, group in found:
+            try:
+                item.own = self._boxes.pop(name) or self._boxes.open(item, group, groups)
+            except BadBox:
+                continue  # the others had better ones, or it would have no place
         self._boxes.secrets.protect(item.sealed.ephemeral for item in batch.items.values())
         owed = [(item, item.group, item.owed) for item in batch.items.values()]
         self._punctuality.expect(height, owed, batch.epoch, _now_ms())
@@ -295,7 +236,7 @@ class Unsealing:
         height, shares = message.height, message.shares
         batch = self._batches.get(height)
         if batch is not None:
-            if any(item.group is None for item in batch.items.values()):
+            if not batch.is_resolved:
                 batch.early[sender] = shares
             self._take(height, batch, sender, shares)
         elif height in self._punctuality:
@@ -331,7 +272,7 @@ class Unsealing:
         if batch is not None:
             for item in given:
                 self._take(height, batch, item.place, item.shares)
-            batch.is_fetched |= batch.is_open  # it does not say who was silent
+            batch.is_fetched |= batch.is_open
 
     def is_open(self, height: int) -> bool:
         """Whether `openings` has nothing to wait for."""
@@ -341,7 +282,7 @@ class Unsealing:
     def knows_groups(self, height: int) -> bool:
         """Whether it is known who opens each item of a batch, so that none is void for its seal."""
         batch = self._batches.get(height)
-        return batch is None or all(item.group is not None for item in batch.items.values())
+        return batch is None or batch.is_resolved
 
     async def openings(self, height: int, groups: Groups) -> dict[bytes, Opening]:
         """What became of all that was sealed in a batch that was released, by name.
@@ -362,9 +303,9 @@ class Unsealing:
         del self._batches[height]
         if not (batch.is_fetched or batch.requests):  # who was away has not heard the others
             self._punctuality.opened(height, _now_ms())
-        return {name: item.opening for name, item in batch.items.items() if item.opening}
+        return batch.openings()
 
-    async def _wait(self, height: int, batch: _Batch) -> None:
+    async def _wait(self, height: int, batch: SealedBatch) -> None:
         """Wait until a batch is open, and ask for what does not come by itself."""
         patience_ms = PATIENCE_MS if height in self._released else FOLLOWER_PATIENCE_MS
         with trio.move_on_after(patience_ms / 1_000):
@@ -377,13 +318,13 @@ class Unsealing:
             await self._opened(batch)
             nursery.cancel_scope.cancel()
 
-    async def _opened(self, batch: _Batch) -> None:
+    async def _opened(self, batch: SealedBatch) -> None:
         """Wait until nothing is left to open."""
         while not batch.is_open:
             self._arrived = trio.Event()
             await self._arrived.wait()
 
-    async def _ask(self, height: int, batch: _Batch, patience_ms: int) -> None:
+    async def _ask(self, height: int, batch: SealedBatch, patience_ms: int) -> None:
         """Ask for shares again and again, and others for what they have opened.
 
         A node that was away lacks the shares of the later batches, too. If it waited for each of
@@ -406,12 +347,12 @@ class Unsealing:
     def _request_shares(self, height: int) -> None:
         self._network.broadcast(NodeKind.SHARES_WANTED, codec.encode(SharesWanted(height)))
 
-    def _unopened(self) -> list[tuple[int, _Batch]]:
+    def _unopened(self) -> list[tuple[int, SealedBatch]]:
         """The batches in which an item has no opening, with their heights."""
         return [
             (height, batch)
             for height, batch in self._batches.items()
-            if any(item.opening is None for item in batch.items.values())
+            if not (batch.is_resolved and batch.is_open)
         ]
 
     async def _collect(self, height: int, peers: PeerOpenings, waited_ms: int) -> None:
@@ -426,57 +367,23 @@ class Unsealing:
         """Which validators gave their shares in time, in batches that were opened a while ago."""
         return self._punctuality.judged(_now_ms())
 
-    def _take(self, height: int, batch: _Batch, place: int, shares: list[bytes]) -> None:
-        """Check a validator's shares, and open what has enough of them."""
+    def _take(self, height: int, batch: SealedBatch, place: int, shares: list[bytes]) -> None:
         self._punctuality.heard(height, place, shares, _now_ms())
-        complete = []
-        for item, held in zip(batch.items.values(), shares, strict=False):
-            group = item.group
-            if group is None or not held or item.opening is not None or place in item.shares:
-                continue
-            if not check_shares(item.sealed, item.context, group, place, held):
-                self._counts["wrong"] += 1
-                continue
-            item.shares[place] = held
-            if sum(map(len, item.shares.values())) >= SHARE_BYTES * group.allocation.threshold:
-                complete.append((item, item.shares))
-        for group, items, enough in _by_group(complete):
-            for item, opening in zip(items, open_many(items, group, enough), strict=True):
-                self._open(item, opening, "opened")
+        if not batch.is_open:
+            batch.take(place, shares)
+            self._note_progress(batch)
 
-    def _believe(self, batch: _Batch, proofs: Mapping[bytes, bytes]) -> None:
-        """Take what others have opened, as far as their proofs show it."""
-        offered = [
-            (item, proofs[name])
-            for name, item in batch.items.items()
-            if item.opening is None and name in proofs
-        ]
-        for group, items, given in _by_group(offered):
-            for item, opening in zip(items, verify_openings(items, group, given), strict=True):
-                if opening is not None:
-                    self._open(item, opening, "fetched")
-                    batch.is_fetched = True
+    def _believe(self, batch: SealedBatch, proofs: Mapping[bytes, bytes]) -> None:
+        batch.believe(proofs)
+        self._note_progress(batch)
 
-    def _open(self, item: _Sealed, opening: Opening, how: str) -> None:
-        item.opening = opening
-        self._counts[how] += 1
-        self._counts["void"] += opening.plain is None
-        self._arrived.set()
+    def _note_progress(self, batch: SealedBatch) -> None:
+        if batch.is_open:
+            self._arrived.set()
 
     def statistics(self) -> UnsealingStatistics:
         waiting = sum(len(batch.items) for batch in self._batches.values())
         return UnsealingStatistics(**self._counts, waiting=waiting)
-
-
-def _by_group(pairs: Iterable[tuple[_Sealed, T]]) -> Iterable[tuple[Group, list[_Sealed], list[T]]]:
-    """Each group with the items that it opens, and the values that came with them."""
-    found: dict[int, tuple[Group, list[_Sealed], list[T]]] = {}
-    for item, value in pairs:
-        if item.group is not None:
-            _, items, values = found.setdefault(item.group.epoch, (item.group, [], []))
-            items.append(item)
-            values.append(value)
-    return found.values()
 
 
 def _now_ms() -> int:

@@ -3,15 +3,17 @@
 import random
 from collections.abc import Awaitable, Callable
 from contextlib import AbstractContextManager
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from types import SimpleNamespace
 
 import trio
 import trio.testing
+from msgspec.structs import replace
 
 from outcry.node.execution.contents import sealed_in
 from outcry.node.keys import create_keys
-from outcry.node.orders.unsealing.unsealing import Unsealing, _Batch
+from outcry.node.orders.unsealing.sealed_batch import SealedBatch
+from outcry.node.orders.unsealing.unsealing import Unsealing
 from outcry.node.sync.requests import Sync
 from outcry.node.sync.server import SyncServer
 from outcry.node.sync.wire import PROTOCOL_SHARES
@@ -118,16 +120,16 @@ def ask_the_set_only() -> AbstractContextManager[None]:
 
 
 def pass_on_own_shares_only() -> AbstractContextManager[None]:
-    shares = _Batch.shares
+    shares = SealedBatch.shares
 
     def own_shares(batch):
         items = {}
         for name, item in batch.items.items():
             own = {place: held for place, held in item.shares.items() if held == item.own}
             items[name] = replace(item, shares=own)
-        return shares(replace(batch, items=items))
+        return shares(SimpleNamespace(items=items))
 
-    return patched((_Batch, "shares", own_shares))
+    return patched((SealedBatch, "shares", own_shares))
 
 
 def forget_old_keys() -> AbstractContextManager[None]:

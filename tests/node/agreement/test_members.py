@@ -146,13 +146,13 @@ async def test_what_a_validator_accepts_is_journaled_before_its_receipt_in_the_s
         receipts.extend(await intake.submit([wire], exchange))
 
     async with trio.open_nursery() as nursery:
-        nursery.start_soon(intake.push)
+        nursery.start_soon(intake.forwarder.run)
         nursery.start_soon(submit)
         await until(lambda: journal.arrived and wires.left)
         assert receipts == [], "no receipt before it is durable"
         journal.flushed.set()
         await until(lambda: receipts)
-        intake.repeat_to_all()
+        intake.forwarder.repeat_to_all()
         await until(lambda: len(wires.left) > 1)
         nursery.cancel_scope.cancel()
     assert receipts[0].envelope == journal.arrived[0][0]

@@ -523,7 +523,7 @@ class World:
 
         `habits` tells meanwhile how blocks are made, see `_make_block`.
         """
-        self.node.intake._check_seal_time = self._check_seal_time
+        self.node.intake._rules._check_seal_time = self._check_seal_time
         while True:
             for number in range(EPOCH_BLOCKS):
                 self._is_epoch_ending = number >= EPOCH_BLOCKS // 2 or number == 0

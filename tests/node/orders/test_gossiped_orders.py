@@ -93,13 +93,13 @@ async def test_of_a_pack_that_is_right_in_part_this_node_hands_on_the_right_part
     good, hopeless = orders(world, EVE, 1), orders(world, NOBODY, 3)
     assert await gossip(world, [*good, *hopeless]) == 1 / 4
     assert held(world, [*good, *hopeless]) == [True, False, False, False]
-    assert world.node.intake._outgoing[-1:] == good
+    assert world.node.intake.forwarder._waiting[-1:] == good
 
 
 async def test_a_pack_in_which_all_is_new_and_right_is_forwarded_as_it_is(world):
     wires = orders(world, EVE, 3)
-    before = len(world.node.intake._outgoing)
+    before = len(world.node.intake.forwarder._waiting)
     assert await gossip(world, wires) == 1
     assert all(held(world, wires))
-    assert len(world.node.intake._outgoing) == before
+    assert len(world.node.intake.forwarder._waiting) == before
     assert await gossip(world, wires) == 0, "nothing is new any more"

@@ -15,11 +15,12 @@ from outcry.features.staking.types.actions import Join
 from outcry.node.faults import ReceiptMissing
 from outcry.node.keys import create_keys
 from outcry.node.orders.admission import intake as module
-from outcry.node.orders.admission.intake import SEAL_LEFT_MS_MIN
+from outcry.node.orders.admission import rules
 from outcry.node.orders.admission.registering import (
     REGISTRATIONS_PER_SECOND,
     REGISTRATIONS_PUSHED_PER_SECOND,
 )
+from outcry.node.orders.admission.rules import SEAL_LEFT_MS_MIN
 from outcry.p2p import GossipMessage
 from outcry.primitives import codec
 from outcry.primitives.signer import SignerAway
@@ -230,7 +231,7 @@ async def test_an_account_has_as_many_sealed_orders_under_way_as_it_has_bonds(wo
 
 
 async def test_one_validator_cannot_fill_the_room_for_everybody(world, monkeypatch):
-    monkeypatch.setattr(module, "PUSHED_ITEMS_MAX", 2)
+    monkeypatch.setattr(rules, "PUSHED_ITEMS_MAX", 2)
     wires = [EVE.sign(world.network, CancelAll(None)) for _ in range(5)]
     for wire in wires[:4]:
         await world.node.intake.take({wire: 3})

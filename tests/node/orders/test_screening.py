@@ -91,9 +91,9 @@ async def test_fresh_keys_displace_no_secret_of_a_final_block(node, agreed, monk
 
 async def test_own_shares_are_kept_only_until_they_are_released(node):
     (admitted,) = await offer(node, [sealed(1)])
-    assert node.has_opened_box(admitted)
+    assert node.unchecked([admitted]) == []
     node.release(7, 1, sealed_in([admitted], ()), EVERYBODY)
-    assert not node.has_opened_box(admitted)
+    assert node.unchecked([admitted]) == [admitted]
 
 
 def test_receipts_of_a_batch_are_those_that_are_signed_one_by_one():

@@ -23,6 +23,6 @@ def test_a_node_is_ready_once_it_has_what_validators_and_the_chain_have(
     node = Node.__new__(Node)
     node._recovered = True
     node.anchor = SimpleNamespace(is_stopped=False, committed_height=on_chain, final_height=0)
-    node.replica = SimpleNamespace(height=agreed, progress=Progress(agreed))
+    node.replica = SimpleNamespace(height=agreed, progress=Progress())
     node.ledger = SimpleNamespace(height=100)
     assert (node.closed() is not None) == is_closed

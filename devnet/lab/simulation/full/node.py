@@ -36,7 +36,7 @@ from outcry.node.execution.contents import gather, missing
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State
 from outcry.node.faults import VersionUnknown
-from outcry.node.orders.admission.intake import REPEATED_ITEMS_MAX
+from outcry.node.orders.admission.forwarding import REPEATED_ITEMS_MAX
 from outcry.node.settlement.observer import ENTRIES_PER_VIEW_ITEMS_MAX, HEARTBEAT_MS
 from outcry.node.tables import feature_tables
 from outcry.node.upgrade.versions import KNOWN
