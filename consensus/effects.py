@@ -6,6 +6,7 @@ later effect of the same list is carried out; a caller may gather several lists 
 
 from dataclasses import dataclass
 from enum import IntEnum
+from functools import cached_property
 
 from outcry.consensus.block import Block
 from outcry.consensus.certificate import QuorumCertificate
@@ -90,7 +91,7 @@ class Send:
     payload: bytes
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Finalized:
     """A notice that `block` is final, and makes the envelopes of `circles` executable, in order.
 
@@ -102,16 +103,16 @@ class Finalized:
     circles: tuple[Circle, ...]
     position: ReplicaPosition | None = None
 
-    @property
+    @cached_property
     def batch(self) -> tuple[bytes, ...]:
         """The ids of all of them."""
-        return tuple(name for circle in self.circles for name in circle.names)
+        return tuple([name for circle in self.circles for name in circle.names])
 
     @property
     def openers(self) -> dict[bytes, int]:
         """The validators that can help to open each envelope, as bit masks by place."""
-        pairs = (zip(item.names, item.openers, strict=True) for item in self.circles)
-        return {name: mask for pair in pairs for name, mask in pair}
+        masks = [mask for circle in self.circles for mask in circle.openers]
+        return dict(zip(self.batch, masks, strict=True))
 
 
 @dataclass(frozen=True, slots=True)

@@ -24,6 +24,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import groupby
 
+import msgspec
 import numpy as np
 
 from outcry.consensus.block import Block
@@ -61,8 +62,7 @@ class SequencerStatistics:
     sequenced: int
 
 
-@dataclass(frozen=True, slots=True, eq=False)
-class Circle:
+class Circle(msgspec.Struct, frozen=True, eq=False, gc=False):
     """Envelopes that took their places together with the block at `height`.
 
     One, or several that precede each other in a ring: then `places` has a row for each validator,
@@ -98,8 +98,7 @@ def final_order(
     return out
 
 
-@dataclass(slots=True)
-class _Reports:
+class _Reports(msgspec.Struct, gc=False):
     """What the reports say of an envelope, which came with the block at `height`.
 
     places   where each report has it, or `NOWHERE`
@@ -304,7 +303,7 @@ class Sequencer:
     def _sort(self, item: bytes, reports: _Reports, time_ms: int) -> None:
         """Note whether an envelope that waits is ready, or may come before one that is."""
         committee = self._committee
-        if committee.is_quorum(reports.power):
+        if reports.power >= committee.quorum:
             reports.waits = False
             self._ready[item] = time_ms
             self._close.pop(item, None)
@@ -382,15 +381,15 @@ class Sequencer:
         self, height: int, parts: list[list[int]], names: list[bytes], places: Matrix
     ) -> None:
         """Let circles of `names` leave the ready ones, for the end of the queue."""
-        powers = self._committee.weights
+        powers, name_of = self._committee.weights, names.__getitem__
         for part in parts:
-            members = tuple([names[item] for item in part])
-            openers = [self._pending[name].openers for name in members]
+            members, openers = tuple(map(name_of, part)), []
+            for name in members:
+                del self._ready[name]
+                openers.append(self._pending[name].openers)
             seen = places[:, part] if len(part) > 1 else _ALONE
             self._queue.append(Circle(height, members, openers, seen, powers))
             self._queued += len(part)
-            for name in members:
-                del self._ready[name]
 
     def _remember(self, height: int, batch: tuple[bytes, ...]) -> None:
         if batch:

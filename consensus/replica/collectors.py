@@ -85,7 +85,8 @@ class VoteCollector:
         if first.block != vote.block:
             raise _two_votes(first, vote)
         agreeing = [other for other in votes.values() if other.block == vote.block]
-        if not self._committee.is_quorum(sum(self._committee.power(v.voter) for v in agreeing)):
+        weights = self._committee.weights
+        if not self._committee.is_quorum(sum([weights[other.voter] for other in agreeing])):
             return None
         agreeing.sort(key=lambda other: other.voter)
         signatures = [VoteSignature(other.voter, other.signature) for other in agreeing]

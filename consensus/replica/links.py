@@ -36,6 +36,10 @@ class LinkPool:
         self._links: list[dict[int, _Held]] = [{} for _ in range(len(committee))]
         self._floor = [tip.sequence for tip in frontier]
         self._bytes = [0] * len(committee)
+        # What `news` has found beyond which frontier, and whose links have come since
+        self._news_beyond: Frontier | None = None
+        self._news = 0
+        self._unjudged: set[int] = set()
 
     def add(self, wire: bytes, link: ReportLink) -> bool:
         """Keep a link, decoded from `wire`; whether it is new.
@@ -64,6 +68,7 @@ class LinkPool:
         tip = ReportTip(link.sequence, link_hash(network, wire), link.time_ms)
         self._links[link.author][link.sequence] = _Held(link, wire, tip)
         self._bytes[link.author] += len(wire)
+        self._unjudged.add(link.author)
         return True
 
     def knows(self, wire: bytes, link: ReportLink) -> bool:
@@ -138,12 +143,17 @@ class LinkPool:
             found = self._links[author].get(tip.sequence + 1)
 
     def news(self, frontier: Frontier, is_news: IsNews) -> int:
-        """The authors of links beyond `frontier` that are worth a block, as a bit mask."""
-        found = 0
-        for author, tip in enumerate(frontier):
-            if any(is_news(held.link) for held in self._next(author, tip)):
-                found |= 1 << author
-        return found
+        """The authors of links beyond `frontier` that are worth a block, as a bit mask.
+
+        `is_news` may change its mind only when links are `committed`.
+        """
+        if frontier is not self._news_beyond:
+            self._news_beyond, self._news, self._unjudged = frontier, 0, set(range(len(frontier)))
+        while self._unjudged:
+            author = self._unjudged.pop()
+            if any(is_news(held.link) for held in self._next(author, frontier[author])):
+                self._news |= 1 << author
+        return self._news
 
     def of(self, author: int, start: int, count_max: int) -> list[bytes]:
         """Up to `count_max` consecutive links of an author from sequence `start` on."""
@@ -163,6 +173,7 @@ class LinkPool:
 
     def committed(self, frontier: Frontier) -> None:
         """Forget links up to the committed frontier."""
+        self._news_beyond = None
         for author, tip in enumerate(frontier):
             for sequence in range(self._floor[author] + 1, tip.sequence + 1):
                 dropped = self._links[author].pop(sequence, None)

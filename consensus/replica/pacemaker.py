@@ -87,6 +87,13 @@ class Pacemaker:
         """A link of the own report leaves."""
         self._last_link_ms = now_ms
 
+    def reported_news(self, now_ms: int) -> None:
+        """That link is worth a block. A node that is short of time makes no second one for the
+        same pair, because every voter would have to verify it."""
+        self.heard_news(now_ms)
+        if self.is_after_gap and (self.is_occupied or self.pause_ms):
+            self.will_vote(now_ms)
+
     def heard_news(self, now_ms: int) -> None:
         """There is a link that is worth a block, this validator's or another's."""
         if self._news_ms is None:

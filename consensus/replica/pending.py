@@ -36,6 +36,11 @@ class PendingEffects:
         """Whether something from `say_later` still waits."""
         return bool(self._along)
 
+    @property
+    def has_effects(self) -> bool:
+        """Whether `drain` has anything to hand out."""
+        return bool(self._effects)
+
     def append(self, effect: Effect) -> None:
         self._effects.append(effect)
 

@@ -187,6 +187,19 @@ class Replica:
         # For operators
         self._meter = Meter(genesis.committee)
         self._signed = Counter[Slot]()
+        self._handlers: Mapping[int, Callable[[bytes, int, int], list[Effect]]] = {
+            Kind.PROPOSAL: self._on_proposal,
+            Kind.VOTE: self._on_vote,
+            Kind.TIMEOUT: self._on_timeout,
+            Kind.TIMEOUT_CERTIFICATE: self._on_timeout_certificate,
+            Kind.CERTIFICATE: self._on_certificate,
+            Kind.HANDOVER: self._on_handover,
+            Kind.LINK: self._on_link,
+            Kind.LINKS_WANTED: self._on_links_wanted,
+            Kind.CHECKPOINT: self._on_checkpoint,
+            Kind.SET_VOTE: self._on_set_vote,
+            Kind.WAKE: self._on_wake,
+        }
 
     # Starting
 
@@ -281,14 +294,20 @@ class Replica:
         self._pending.extend(self._on_time(now_ms))
         return self._pending.drain()
 
-    def take(self, event: Event, now_ms: int) -> None:
+    def take(self, event: Event, now_ms: int) -> bool:
         """Take an event, and leave its effects and what falls due by it to the next `handle`.
 
+        Returns False if there is nothing to leave, and `wake_ms()` has not come nearer: so it is
+        with most votes, which complete no certificate.
         Errors: `SENDERS_FAULTS` are the sender's: count them and go on. A `LocalFault` is this
         node's own: stop.
         """
         effects: list[Effect] = []
         match event:
+            case Received(Kind.VOTE | Kind.CHECKPOINT):
+                high_qc = self._state.safety.high_qc
+                self._pending.extend(self._receive(event, now_ms))
+                return self._pending.has_effects or self._state.safety.high_qc is not high_qc
             case Received():
                 effects = self._receive(event, now_ms)
             case EnvelopesSeen():
@@ -314,6 +333,7 @@ class Replica:
             case Tick():
                 pass
         self._pending.extend(effects)
+        return True
 
     def _forget_blocks(self, height: int) -> None:
         """Drop the stored blocks up to `height` from memory, and keep the marks in them."""
@@ -324,21 +344,8 @@ class Replica:
             recent.popleft()
 
     def _receive(self, message: Received, now_ms: int) -> list[Effect]:
-        handlers: Mapping[int, Callable[[bytes, int, int], list[Effect]]] = {
-            Kind.PROPOSAL: self._on_proposal,
-            Kind.VOTE: self._on_vote,
-            Kind.TIMEOUT: self._on_timeout,
-            Kind.TIMEOUT_CERTIFICATE: self._on_timeout_certificate,
-            Kind.CERTIFICATE: self._on_certificate,
-            Kind.HANDOVER: self._on_handover,
-            Kind.LINK: self._on_link,
-            Kind.LINKS_WANTED: self._on_links_wanted,
-            Kind.CHECKPOINT: self._on_checkpoint,
-            Kind.SET_VOTE: self._on_set_vote,
-            Kind.WAKE: self._on_wake,
-        }
         try:
-            handler = handlers.get(message.kind)
+            handler = self._handlers.get(message.kind)
             if handler is None:
                 raise ConsensusFault(f"the agreement has no message of kind {message.kind}")
             return handler(message.payload, message.sender, now_ms)
@@ -1298,7 +1305,7 @@ class Replica:
         link = decode_link(wire)
         self._rest.hear_link(link, now_ms)
         if self._proposer.is_news(link):
-            self._pacemaker.heard_news(now_ms)
+            self._pacemaker.reported_news(now_ms)
             self._quick.heard_news()
         with self._pending.counting_own():
             state.links.add(wire, link)

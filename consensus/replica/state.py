@@ -3,7 +3,7 @@
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from itertools import chain, pairwise, takewhile
+from itertools import chain, filterfalse, pairwise, takewhile
 
 from msgspec.structs import replace
 
@@ -360,7 +360,7 @@ class ReplicaState:
     def missing(self, ahead: list[ReportLink]) -> list[bytes]:
         """Envelopes in `ahead` that must be, and are not, at hand before a vote."""
         items = dict.fromkeys(chain.from_iterable(link.items for link in ahead))
-        absent = [item for item in items if not self._at_hand(item)]
+        absent = list(filterfalse(self._at_hand, items))
         return self.sequencer.non_blank(absent, ahead) if absent else []
 
     def commit(self, node: Node) -> list[Finalized]:

@@ -139,24 +139,27 @@ class Driver:
             return
         if self._sleeps_until_ms is not None:
             try:
-                self._step_here()
+                if not self._step_here(self._sleeps_until_ms):
+                    return
             except Exception as error:  # noqa: BLE001  # guard: `run` raises it, and signs no more
                 self._failure = error
-            is_done = not (self._failure or self._left or self._inbox)
-            if is_done and self._replica.wake_ms() >= self._sleeps_until_ms:
-                return
         self._wake.set()
 
-    def _step_here(self) -> None:
-        effects = self._handle_inbox(self.now_ms())
+    def _step_here(self, sleeps_until_ms: int) -> bool:
+        """Handle the inbox as far as that needs no waiting; return whether `run` has to wake."""
+        now_ms = self.now_ms()
+        if not self._take_inbox(now_ms):
+            return bool(self._inbox)
+        effects = self._tick(now_ms)
         if self._would_wait(effects):
             self._left = effects
-            return
+            return True
         for write in self._writes(effects):
             write()
         self._stepped()
         for effect in effects:
             self._carry_out(effect)
+        return bool(self._inbox) or self._replica.wake_ms() < sleeps_until_ms
 
     def _would_wait(self, effects: list[consensus.Effect]) -> bool:
         """Whether these effects wait for the disk, or for execution."""
@@ -229,7 +232,9 @@ class Driver:
         if self._failure is not None:
             raise self._failure
         effects, self._left = self._left, []
-        effects += self._handle_inbox(self.now_ms())
+        now_ms = self.now_ms()
+        self._take_inbox(now_ms)
+        effects += self._tick(now_ms)
         self._refusals.flush_due()
         await self._flush(effects)
 
@@ -244,12 +249,17 @@ class Driver:
         if step_ms < 0 or (step_ms > 0 and self._replica.is_silent):
             raise ClockStepped(step_ms)
 
-    def _handle_inbox(self, now_ms: int) -> list[consensus.Effect]:
+    def _take_inbox(self, now_ms: int) -> bool:
+        """Give the replica the waiting events; return whether anything may follow from them."""
         self._check_clock()
         if not self._clock.is_virtual:
             self._replica.slow_down(self._pace.pause_ms(), is_occupied=self._pace.is_occupied)
+        matters = False
         for _ in range(min(len(self._inbox), EVENTS_PER_FLUSH_MAX)):
-            self._take(self._inbox.popleft(), now_ms)
+            matters |= self._take(self._inbox.popleft(), now_ms)
+        return matters
+
+    def _tick(self, now_ms: int) -> list[consensus.Effect]:
         self._counts["events"] += 1
         return self._replica.handle(consensus.Tick(), now_ms)
 
@@ -266,10 +276,10 @@ class Driver:
         finally:
             self._sleeps_until_ms = None
 
-    def _take(self, event: consensus.Event, now_ms: int) -> None:
+    def _take(self, event: consensus.Event, now_ms: int) -> bool:
         self._counts["events"] += 1
         try:
-            self._replica.take(event, now_ms)
+            return self._replica.take(event, now_ms)
         except consensus.SENDERS_FAULTS as fault:
             self._counts["refused"] += 1
             who = event.sender if isinstance(event, consensus.Received) else None
@@ -277,7 +287,7 @@ class Driver:
                 self._refusals.log(
                     (who, fault.code), validator=who, code=fault.code, reason=fault.sentence
                 )
-                return
+                return True
             raise
 
     async def _flush(self, effects: list[consensus.Effect]) -> None:

@@ -314,8 +314,6 @@ class Ledger:
         self._batches.executed(block.height, item.commit.batch)
         fields = block.height, block.cid, block.time_ms, done.result, done.batch, item.fees
         self._feed.publish(BlockUpdate(*fields, done.refused))
-        with self._containing("chat"):
-            await self._on_record(done.record)
         if self.driver is not None:
             self.driver.post(done.event())
             if done.next_set is not None:
@@ -323,6 +321,8 @@ class Ledger:
             if self._announced != block.epoch:
                 self._announced = block.epoch
                 self._announce(self.driver, block.epoch)
+        with self._containing("chat"):  # last, so that all notices to the agreement leave together
+            await self._on_record(done.record)
 
     def _announce(self, driver: EventSink, epoch: int) -> None:
         """Say once an epoch which versions this node knows."""

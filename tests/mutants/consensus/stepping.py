@@ -33,8 +33,9 @@ class Stepped(BySeed):
 
 
 def send_first() -> AbstractContextManager[None]:
-    def step_here(self):
-        effects = self._handle_inbox(self.now_ms())
+    def step_here(self, _sleeps_until_ms):
+        self._take_inbox(self.now_ms())
+        effects = self._tick(self.now_ms())
         for effect in effects:
             self._carry_out(effect)
         for write in self._writes(effects):

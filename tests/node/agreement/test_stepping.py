@@ -23,7 +23,7 @@ async def stepping(flush_ms_max, *answers):
     """A driver whose replica has these answers to proposals; what it writes and sends, in order."""
     done, effects, answer = [], [], Mock(side_effect=answers)
     replica = Mock(wake_ms=lambda: 2**62)
-    replica.take = lambda _event, _now_ms: effects.extend(answer())
+    replica.take = lambda _event, _now_ms: effects.extend(answer()) or True
     replica.handle = lambda _tick, _now_ms: [effects.pop(0) for _ in list(effects)]
     journal = Mock(write=lambda *_: done.append("write"), begin_watch=lambda: done.append("watch"))
     network = Mock(broadcast=lambda *_: done.append("send"))
