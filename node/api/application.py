@@ -18,6 +18,7 @@ from starlette.types import Receive, Scope, Send
 from outcry.answers.queries import Nothing
 from outcry.features.parts.api import ApiPart
 from outcry.node.api.allowance import Allowance
+from outcry.node.api.awaited import AwaitedEnvelopes
 from outcry.node.api.channels.registry import make_channels
 from outcry.node.api.graphql.service import GRAPHQL_ROUTE, GraphQL
 from outcry.node.api.hub import Hub
@@ -133,6 +134,7 @@ class Application:
             exports=ResponseSlots(EXPORTS_MAX, EXPORTS_PER_CLIENT_MAX),
             metrics=lambda: (metric for source in self.sources for metric in source()),
             sessions=Sessions(node),
+            awaited=AwaitedEnvelopes(),
             graphql=lambda call: self.graphql.answer(call),
             directory=directory,
         )
@@ -140,7 +142,7 @@ class Application:
         self.graphql: GraphQL = GraphQL(self.middleware, services.allowance, ROUTES, DOCUMENT)
         self.hub = Hub(node, make_channels(services))
         self.streams = Streams(services, self.hub, self.middleware)
-        self.hub.on_batch = self.streams.push_outcomes
+        self.hub.on_batch += services.awaited.wake, self.streams.push_outcomes
         self.posts = Posts(self.middleware, self.proxies, self.bodies, ENVELOPE_ROUTES)
         starlette = Starlette(
             routes=[

@@ -151,7 +151,7 @@ class Hub:
         self._changes = 0
         self._feeds_lost = 0
         self.log_failed = Repeated("channel_failed", logger=log)
-        self.on_batch: Callable[[BlockUpdate], None] = lambda _: None  # a block with envelopes
+        self.on_batch: list[Callable[[BlockUpdate], None]] = []  # hear of blocks with envelopes
 
     async def run(self, task_status: Any = trio.TASK_STATUS_IGNORED) -> None:
         """Spread the node's updates until cancelled."""
@@ -219,7 +219,8 @@ class Hub:
     def _spread(self, update: Update) -> None:
         if isinstance(update, BlockUpdate) and update.transactions:
             try:
-                self.on_batch(update)
+                for hear in self.on_batch:
+                    hear(update)
             except Exception:  # guard: clients ask for an outcome that is not pushed
                 self.log_failed.exception("outcomes", channel="outcomes")
         for name, channel in self._channels.items():

@@ -23,6 +23,7 @@ from outcry.answers.history import HistoryKind
 from outcry.answers.parameters import PageQuery
 from outcry.answers.queries import Nothing, Query
 from outcry.node.api.allowance import Allowance
+from outcry.node.api.awaited import AwaitedEnvelopes
 from outcry.node.api.integers import PARAMETER, Integers, form_named, written
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.sending import ResponseSlots
@@ -64,6 +65,7 @@ class Services:
     exports: ResponseSlots
     metrics: Callable[[], Iterable[Metric]]
     sessions: Sessions
+    awaited: AwaitedEnvelopes
     graphql: Callable[["Call[Any, Any]"], Awaitable[Any]]
     directory: Directory = EMPTY
 

@@ -8,6 +8,7 @@ from outcry.primitives.codec import AMOUNT_MAX
 
 ROWS_DEFAULT: Final = 100
 ROWS_MAX: Final = 1_000  # more rows in one answer: E401
+WAIT_MS_MAX: Final = 5_000  # a longer wait for an answer: E401
 CID_CHARS_MAX: Final = 128  # longer texts of a CID: refused with E401
 TIME_CHARS_MAX: Final = 64  # longer texts of a time: refused with E401
 SYMBOL_CHARS_MAX: Final = 25  # longer symbols of markets and tokens: refused with E401
@@ -40,6 +41,7 @@ GivenRoom = Annotated[
 ]
 
 Limit = Annotated[int, msgspec.Meta(ge=1, le=ROWS_MAX)]
+WaitMs = Annotated[int, msgspec.Meta(ge=0, le=WAIT_MS_MAX)]
 
 
 class PageQuery(

@@ -8,10 +8,11 @@ from collections.abc import Awaitable, Callable
 from typing import Annotated, Any, Final
 
 import msgspec
+import trio
 from msgspec import UNSET, UnsetType
 
 from outcry.answers.orders import EnvelopeStatus, ReceiptView, Result, Results
-from outcry.answers.parameters import GivenHex, GivenHex32
+from outcry.answers.parameters import GivenHex, GivenHex32, WaitMs
 from outcry.answers.queries import Nothing
 from outcry.exchange.admission import ACTIONS
 from outcry.exchange.envelope import (
@@ -84,12 +85,21 @@ PackedSubmission = Annotated[
 
 
 class EnvelopeQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """If the envelope is only `accepted`, the node waits up to `wait_ms` for its block."""
+
     id: GivenHex32
+    wait_ms: WaitMs = 0
 
 
 async def read_envelope(call: Call[EnvelopeQuery, Nothing]) -> EnvelopeStatus:
     """The status of an envelope. Errors: `NotFound`."""
-    status = await call.node.envelope(unhexed(call.parameters.id))
+    name, wait_ms = unhexed(call.parameters.id), call.parameters.wait_ms
+    with call.services.awaited.watch(name) as recorded:
+        status = await call.node.envelope(name)
+        if wait_ms and status is not None and status.height is None:
+            with trio.move_on_after(wait_ms / 1_000):
+                await recorded.wait()
+            status = await call.node.envelope(name)
     if status is None or status.height is None:
         call.node.want_blocks()  # its sender may be waiting for it to expire
     if status is None:

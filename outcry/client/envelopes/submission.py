@@ -103,7 +103,6 @@ class Submitter:
         self.lately = SentLately()
         self.listed: KeyView | None = None  # the key, as its account had it when asked last
         self.pipeline: Pipeline | None = None  # of a trader that joins orders
-        self.was_slow = False  # whether the last outcome took several polls: see `Outcomes`
         self.delivery = Delivery(nodes, self._network)
         self.signed_again = 0
 

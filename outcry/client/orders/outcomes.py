@@ -13,6 +13,7 @@ from functools import partial
 import trio
 
 from outcry.client import faults
+from outcry.client.envelopes.delivery import envelope_path
 from outcry.client.envelopes.ids import envelope_id
 from outcry.client.envelopes.intents import Intent
 from outcry.client.envelopes.meanings import reason
@@ -38,7 +39,7 @@ from outcry.client.orders.renewal import Renewing
 from outcry.client.orders.results import OrderResult, PlacedOrder
 from outcry.client.orders.unfilled import CODES, is_from, left_unfilled
 from outcry.client.transport.pages import back_to
-from outcry.client.transport.polling import POLL_S_MAX, POLL_S_MIN, poll
+from outcry.client.transport.polling import POLL_S_MAX, poll
 from outcry.client.views import EnvelopeView, OrderView
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.types.actions import Action, Cancel, CancelClient, Replace
@@ -49,6 +50,7 @@ log = get_logger(__name__)
 
 EXECUTED_DEADLINE_S = 30.0  # then `NotExecuted`
 HEARD_DEADLINE_S = 600.0  # the deadline for what has to become old on the EVM chain first
+HELD_S = 1.0  # a node may wait so long for an envelope's block, before it answers
 SPREAD_AFTER_S = 5.0  # without an outcome: all nodes are given the envelope, again and again
 PROOF_ATTEMPTS_MAX = 3  # requests for a proof of a payment or a revocation; then `OutcomeUnknown`
 EXPLAINED_DEADLINE_S = 5.0  # to look up why an action was rejected; then its code has to do
@@ -86,9 +88,11 @@ class Outcomes(Renewing):
     async def _check_filled(self, given: Submission | bytes | str, done: EnvelopeView) -> None:
         """Report the market orders of a call that their limits have stopped."""
         markets = self._limits.market_orders(actions := self._actions_of(given))
+        if not markets:
+            return
         placed = []
         with trio.move_on_after(EXPLAINED_DEADLINE_S), suppress(faults.ClientFault):
-            placed = await self._placed_anywhere(given, done) if markets else []
+            placed = await self._placed_anywhere(given, done)
         empty = []
         for position, signed in markets.items():
             grid = self.grid(self._known[signed.market].symbol)
@@ -219,18 +223,17 @@ class Outcomes(Renewing):
     async def _poll_ended(self, identity: bytes, deadline_s: float) -> EnvelopeView:
         """`_ended`, by asking again and again.
 
-        If the last outcome took longer than the first pause, a new envelope begins with that pause.
+        The first request for an envelope from here waits at the node, and is usually the only one.
         """
-        sent, polls = self._submitter.lately.find(identity), 0
-        is_new = sent is not None and trio.current_time() - sent.signed_s < POLL_S_MIN
-        is_early = is_new and self._submitter.was_slow and deadline_s > POLL_S_MAX
+        may_hold = self._submitter.lately.find(identity) is not None and deadline_s > 2 * HELD_S
         state, spread_at = "unknown to the node", trio.current_time() + SPREAD_AFTER_S
 
         async def ask() -> EnvelopeView | None:
-            nonlocal state, spread_at, polls
-            polls += 1
-            if is_early and polls == 1:
-                return None
+            nonlocal state, spread_at, may_hold
+            if may_hold:
+                may_hold = False
+                if held := await self._held_outcome(identity):
+                    return held
             if trio.current_time() > spread_at:
                 await self._submitter.spread(identity)
                 spread_at = trio.current_time() + SPREAD_AFTER_S
@@ -249,10 +252,21 @@ class Outcomes(Renewing):
             return found if state in _ENDED else None
 
         found = await poll(ask, max(deadline_s, 0))
-        self._submitter.was_slow = polls > 2
         if found is None:
             raise faults.NotExecuted(identity, state)
         return found
+
+    async def _held_outcome(self, identity: bytes) -> EnvelopeView | None:
+        """An outcome for which the node waits; None leaves it, and every fault, to the polls."""
+        with suppress(trio.WouldBlock, faults.ClientFault):
+            self._nodes.held.acquire_nowait()
+            try:
+                path, wait_ms = envelope_path(identity), round(1_000 * HELD_S)
+                found = await self._nodes.get(path, EnvelopeView, wait_ms=wait_ms)
+            finally:
+                self._nodes.held.release()
+            return found if found.state in _ENDED else None
+        return None
 
     @staticmethod
     def check_actions(executed: EnvelopeView, actions: int = 0) -> None:

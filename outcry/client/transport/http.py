@@ -45,6 +45,7 @@ ENDPOINTS_ITEMS_MAX = 32  # more are not accepted
 PAUSE_S_MIN = 0.1  # between two rounds, doubled each time
 RETRY_AFTER_S_MAX = 5.0  # a node that asks for a longer pause counts as refusing
 CONNECTIONS_MAX = 64
+HELD_REQUESTS_MAX = 8  # wait at a node for their answers; each takes a connection meanwhile
 BUSY_S = 10.0  # default time for which a request to a busy network is retried
 BUSY_PAUSE_S = 1.0  # between two attempts, if the node does not say how long
 BUSY_JITTER = 0.5  # a part of the pause that is added at random: others wait, too
@@ -151,6 +152,7 @@ class Nodes:
     `on_outage` hears of each stream that keeps waiting for a node.
     `protocol_version` is the one that a node has reported, or 0. `tokens` has the token of each
     endpoint at which the trader is signed in; one that its node no longer counts is removed.
+    `held` counts the requests that a node may keep waiting.
     """
 
     def __init__(self, endpoints: Sequence[str]) -> None:
@@ -172,6 +174,7 @@ class Nodes:
         self.on_busy: Callable[[RefusedByNode], None] = lambda _: None
         self.on_outage: Callable[[StreamBroken], None] = _warn_of_outage
         self.protocol_version = 0
+        self.held = trio.CapacityLimiter(HELD_REQUESTS_MAX)
 
     async def aclose(self) -> None:
         """Close the connections."""

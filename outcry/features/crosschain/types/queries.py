@@ -4,17 +4,22 @@ from typing import Annotated, Final
 
 import msgspec
 
-from outcry.answers.parameters import AccountQuery, GivenHex, GivenHex20, GivenHex32, GivenNumber
+from outcry.answers.parameters import (
+    AccountQuery,
+    GivenHex,
+    GivenHex20,
+    GivenHex32,
+    GivenNumber,
+    WaitMs,
+)
 from outcry.answers.queries import Query
 from outcry.features.crosschain.types import responses
 
 PAGE_ITEMS_MAX: Final = 100  # more in one request: E401
-WAIT_MS_MAX: Final = 5_000  # a longer wait: E401
 SIGNED_EVERY_MS: Final = 1_000  # once there is a solver, the first root of each span is signed
 REFUSED_REVISION: Final = 1  # that of a refusal: above no answer, and below any lock
 
 PageLimit = Annotated[int, msgspec.Meta(ge=1, le=PAGE_ITEMS_MAX)]
-WaitMs = Annotated[int, msgspec.Meta(ge=0, le=WAIT_MS_MAX)]
 
 
 def signed_since(time_ms: int) -> int:
