@@ -16,6 +16,7 @@ RemoteFault
   Oversized   E002  the data is longer than a record of this kind may be
 """
 
+from collections.abc import Callable
 from typing import Annotated, Any, ClassVar, TypeVar, dataclass_transform
 
 import msgspec
@@ -62,12 +63,8 @@ UNDECODABLE = (msgspec.DecodeError, UnicodeDecodeError, RecursionError)
 """The errors of msgspec for bytes of another shape, JSON or msgpack. It raises the last one for
 data that is nested a thousand levels deep."""
 
-_encoder = msgspec.msgpack.Encoder()
-
-
-def encode(value: Any) -> bytes:
-    """The canonical bytes of a record, or of a list or tuple of records, integers and bytes."""
-    return _encoder.encode(value)
+encode: Callable[[Any], bytes] = msgspec.msgpack.Encoder().encode
+"""The canonical bytes of a record, or of a list or tuple of records, integers and bytes."""
 
 
 def decode(shape: type[T], data: bytes, *, bytes_max: int) -> T:
@@ -83,7 +80,7 @@ def decode(shape: type[T], data: bytes, *, bytes_max: int) -> T:
         from outcry.primitives.text.mismatch import complaint  # only a refusal needs it
 
         raise Malformed(f"not a {_name(shape)}: {complaint(error)}") from None
-    if _encoder.encode(value) != data:
+    if encode(value) != data:
         raise Malformed(f"not the canonical encoding of a {_name(shape)}")
     return value
 
