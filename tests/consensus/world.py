@@ -149,12 +149,14 @@ class World:
             if member.wake != self.now:
                 return
             member.wake = None
+        replica, now = member.replica, self.now + member.fast_ms
         try:
-            effects = member.replica.handle(event, self.now + member.fast_ms)
+            if not replica.take(event, now):
+                assert max(self.now, replica.wake_ms() - member.fast_ms) >= member.wake
+                return
         except consensus.SENDERS_FAULTS as fault:
             member.faults.append(fault)
-            effects = member.replica.handle(consensus.Tick(), self.now + member.fast_ms)
-        self._carry_out(member, effects)
+        self._carry_out(member, replica.handle(consensus.Tick(), now))
 
     # Effects
 

@@ -45,6 +45,17 @@ async def test_with_a_quick_disk_a_vote_is_written_and_then_sent_at_once():
     assert at_once == ["write", "send"]
 
 
+async def test_a_message_from_which_nothing_follows_is_no_reason_for_a_step(nursery):
+    replica = Mock(wake_ms=lambda: 2**62, take=Mock(return_value=False))
+    driver = Driver(replica, None, Mock(), **CALLBACKS)
+    nursery.start_soon(driver.run, [])
+    await trio.testing.wait_all_tasks_blocked()
+    driver.offer(Received(Kind.VOTE, b"", 1))
+    driver.step()
+    await trio.testing.wait_all_tasks_blocked()
+    assert (replica.take.call_count, replica.handle.call_count) == (1, 0)
+
+
 async def test_with_a_slow_disk_nothing_overtakes_the_write():
     async with stepping(-inf, VOTE, VOTE[1:]) as done:
         assert done == []

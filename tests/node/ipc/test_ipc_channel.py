@@ -10,7 +10,7 @@ import trio.testing
 from outcry.node.exits import Exit, exit_of, faults_in
 from outcry.node.faults import NetworkBusy, ProcessStuck, VersionUnknown
 from outcry.node.ipc import channel as module
-from outcry.node.ipc.channel import UNSENT_BYTES_MAX, Channel, droppable
+from outcry.node.ipc.channel import UNSENT_BYTES_MAX, Channel, droppable, unhurried
 from tests.waiting import until
 
 
@@ -24,6 +24,10 @@ class Target:
 
     @droppable
     def hint(self, item):
+        self.heard.append(item)
+
+    @unhurried
+    def mention(self, item):
         self.heard.append(item)
 
     async def tell(self):
@@ -62,6 +66,15 @@ async def test_notices_of_any_size_come_in_order_before_a_later_call(running):
     for item in items:
         running.proxy.note(item)
     assert await running.proxy.tell() == items
+
+
+async def test_an_unhurried_notice_waits_for_the_next_message_and_keeps_its_place(running):
+    await trio.testing.wait_all_tasks_blocked()
+    running.proxy.mention("first")
+    await trio.testing.wait_all_tasks_blocked()
+    assert running.target.heard == []
+    running.proxy.note("second")
+    assert await running.proxy.tell() == ["first", "second"]
 
 
 async def test_a_fault_keeps_its_class_and_fields(running):
