@@ -30,6 +30,7 @@ log = structlog.get_logger(__name__)
 
 INBOX_EVENTS_MAX = 16_384  # more messages of validators are dropped
 EVENTS_PER_FLUSH_MAX = 512  # more wait for the next flush
+STEPS_HERE_MAX = 8  # by readers in a row; then the messages of a burst share one step
 UNEXECUTED_BLOCKS_MAX = 512  # agreement waits for execution at this distance
 IDLE_MS_MAX = 1_000  # the replica is asked again after this, whatever it says
 QUICK_FLUSH_MS_MAX = 2.0  # a slower disk is written in a thread
@@ -96,6 +97,7 @@ class Driver:
         self._sleeps_until_ms: int | None = None  # while `run` waits for an event
         self._left: list[consensus.Effect] = []  # by `step`, for `run`
         self._failure: Exception | None = None  # likewise
+        self._steps_here = 0  # since `run` has stepped
         self._inbox: deque[consensus.Event] = deque()
         self._pending = PendingWrites()
         self._thread = trio.CapacityLimiter(1)  # nobody else's work delays the journal
@@ -137,7 +139,8 @@ class Driver:
         """Have the messages handled that were offered: in this task if possible, else by `run`."""
         if not self._inbox or self._wake.is_set():
             return
-        if self._sleeps_until_ms is not None:
+        if self._sleeps_until_ms is not None and self._steps_here < STEPS_HERE_MAX:
+            self._steps_here += 1
             try:
                 if not self._step_here(self._sleeps_until_ms):
                     return
@@ -231,7 +234,7 @@ class Driver:
         await self._wait()
         if self._failure is not None:
             raise self._failure
-        effects, self._left = self._left, []
+        effects, self._left, self._steps_here = self._left, [], 0
         now_ms = self.now_ms()
         self._take_inbox(now_ms)
         effects += self._tick(now_ms)

@@ -56,6 +56,12 @@ async def test_a_message_from_which_nothing_follows_is_no_reason_for_a_step(nurs
     assert (replica.take.call_count, replica.handle.call_count) == (1, 0)
 
 
+async def test_the_rest_of_a_long_burst_shares_one_write():
+    async with stepping(inf, *[VOTE] * (module.STEPS_HERE_MAX + 20)) as done:
+        await until(lambda: done.count("send") == module.STEPS_HERE_MAX + 20)
+    assert done.count("write") == module.STEPS_HERE_MAX + 1
+
+
 async def test_with_a_slow_disk_nothing_overtakes_the_write():
     async with stepping(-inf, VOTE, VOTE[1:]) as done:
         assert done == []
