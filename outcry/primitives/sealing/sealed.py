@@ -52,29 +52,31 @@ class Group:
     allocation: Allocation
 
     @cached_property
-    def sizes(self) -> tuple[int, int]:
-        """The bytes of a seal's commitments, and those of its boxes."""
-        allocation = self.allocation
-        return _COMMITMENT_BYTES * len(allocation.holders), SHARE_BYTES * allocation.total
-
-    @cached_property
-    def holders(self) -> dict[int, "_Holder"]:
-        """Where a seal has the parts of each place that holds shares."""
-        points = self.allocation.points
-        return {
-            place: _Holder(
-                slice(_COMMITMENT_BYTES * number, _COMMITMENT_BYTES * (number + 1)),
-                slice(SHARE_BYTES * (points[place][0] - 1), SHARE_BYTES * points[place][-1]),
-                SHARE_BYTES * len(points[place]),
-            )
-            for number, place in enumerate(self.allocation.holders)
-        }
+    def _layout(self) -> "_Layout":
+        return _Layout(self.allocation)
 
 
-class _Holder(NamedTuple):
+class _Part(NamedTuple):
+    """Where a seal has the commitment and the box of one place, and the size of that box."""
+
     commitment: slice
     box: slice
-    share_bytes: int
+    box_bytes: int
+
+
+class _Layout:
+    """The `sizes` of a seal's commitments and boxes, and the `parts` of all who hold shares."""
+
+    def __init__(self, allocation: Allocation) -> None:
+        self.sizes = _COMMITMENT_BYTES * len(allocation.holders), SHARE_BYTES * allocation.total
+        self.parts: dict[int, _Part] = {}
+        for number, place in enumerate(allocation.holders):
+            points = allocation.points[place]
+            self.parts[place] = _Part(
+                slice(_COMMITMENT_BYTES * number, _COMMITMENT_BYTES * (number + 1)),
+                slice(SHARE_BYTES * (points[0] - 1), SHARE_BYTES * points[-1]),
+                SHARE_BYTES * len(points),
+            )
 
 
 class Sealed(Record):
@@ -150,7 +152,7 @@ def check_shape(sealed: Sealed, group: Group) -> None:
     Errors: `BadSeal`.
     """
     sizes = len(sealed.commitments), len(sealed.boxes)
-    if sizes != group.sizes or len(sealed.cipher) not in _CIPHER_BYTES:
+    if sizes != group._layout.sizes or len(sealed.cipher) not in _CIPHER_BYTES:
         raise BadSeal(group.epoch)
 
 
@@ -166,9 +168,9 @@ def open_box(sealed: Sealed, context: bytes, group: Group, place: int, private: 
 def open_box_by(sealed: Sealed, context: bytes, group: Group, place: int, secret: bytes) -> bytes:
     """`open_box` with the `secret` that the private key and the ephemeral one `agree` on, which is
     nearly all of the work. Errors: `BadBox`."""
-    if (holder := group.holders.get(place)) is None:
+    if (part := group._layout.parts.get(place)) is None:
         return b""
-    shares = _crypt(sealed.boxes[holder.box], secret, sealed.ephemeral, context, place)
+    shares = _crypt(sealed.boxes[part.box], secret, sealed.ephemeral, context, place)
     if not check_shares(sealed, context, group, place, shares):
         raise BadBox(place)
     return shares
@@ -176,10 +178,10 @@ def open_box_by(sealed: Sealed, context: bytes, group: Group, place: int, secret
 
 def check_shares(sealed: Sealed, context: bytes, group: Group, place: int, shares: bytes) -> bool:
     """Whether `shares` are all those of the validator at `place`, by its commitment."""
-    holder = group.holders.get(place)
-    if holder is None or len(shares) != holder.share_bytes:
+    part = group._layout.parts.get(place)
+    if part is None or len(shares) != part.box_bytes:
         return False
-    expected = sealed.commitments[holder.commitment]
+    expected = sealed.commitments[part.commitment]
     return sha256(_COMMITTED % (context, place, shares)).digest() == expected
 
 
