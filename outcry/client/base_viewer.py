@@ -297,13 +297,17 @@ class BaseViewer(Listener, AccountOrderQueries, MarketDataQueries, ViewerFeature
         """Return the owner's withdrawals to other addresses, newest first."""
         return (await all_claims(self._nodes, address, dust=False, later=later)).given
 
-    async def envelope(self, identity: bytes | str) -> views.EnvelopeView:
+    async def envelope(
+        self, identity: bytes | str, *, wait_ms: int | None = None
+    ) -> views.EnvelopeView:
         """Return the status of an envelope.
+
+        If it is only accepted, the node waits up to `wait_ms` for its block, at most 5 seconds.
 
         Errors: E404 if the node does not know it.
         """
         path = f"/v1/envelopes/0x{envelope_id(identity).hex()}"
-        return await self._nodes.get(path, views.EnvelopeView)
+        return await self._nodes.get(path, views.EnvelopeView, wait_ms=wait_ms)
 
     @property
     def staking(self) -> StakingGenesis:

@@ -145,8 +145,8 @@ def test_a_trading_key_never_signs_it_again(owner, monkeypatch):
     owner.confirm(owner.authorize(Scope.WITHDRAW))
     first, envelope, status = interrupt(owner), Viewer.envelope, owner.status()
 
-    async def nonce_taken(viewer, identity):
-        found = await envelope(viewer, identity)
+    async def nonce_taken(viewer, identity, **wait):
+        found = await envelope(viewer, identity, **wait)
         return replace(found, state="rejected", code="E104") if identity == first.id else found
 
     async def older(_):

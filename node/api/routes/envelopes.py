@@ -96,12 +96,12 @@ async def read_envelope(call: Call[EnvelopeQuery, Nothing]) -> EnvelopeStatus:
     name, wait_ms = unhexed(call.parameters.id), call.parameters.wait_ms
     with call.services.awaited.watch(name) as recorded:
         status = await call.node.envelope(name)
-        if wait_ms and status is not None and status.height is None:
-            with trio.move_on_after(wait_ms / 1_000):
-                await recorded.wait()
-            status = await call.node.envelope(name)
-    if status is None or status.height is None:
-        call.node.want_blocks()  # its sender may be waiting for it to expire
+        if status is None or status.height is None:
+            call.node.want_blocks()  # its sender may be waiting for it to expire
+            if wait_ms and status is not None:
+                with trio.move_on_after(wait_ms / 1_000):
+                    await recorded.wait()
+                status = await call.node.envelope(name)
     if status is None:
         raise NotFound(
             "this node does not know that envelope; ask the node that gave you the receipt"

@@ -65,7 +65,8 @@ class Screening:
             epoch, unchecked = unsealing.groups.newest, unsealing.unchecked(admitted)
             helps = partial(unsealing.helps, epoch=epoch)
             found = await lane.run(helps, unchecked, BOXES_AT_ONCE_ITEMS_MAX)
-            failed = {one.id for one, is_open in zip(unchecked, found, strict=True) if not is_open}
+            pairs = zip(unchecked, found, strict=True)
+            failed = {verdict.id for verdict, is_open in pairs if is_open is not True}
         return failed | unsealing.without_part(admitted, epoch)
 
     def without_part(self, verdicts: Iterable[Verdict]) -> set[bytes]:

@@ -13,7 +13,6 @@ from functools import partial
 import trio
 
 from outcry.client import faults
-from outcry.client.envelopes.delivery import envelope_path
 from outcry.client.envelopes.ids import envelope_id
 from outcry.client.envelopes.intents import Intent
 from outcry.client.envelopes.meanings import reason
@@ -50,7 +49,7 @@ log = get_logger(__name__)
 
 EXECUTED_DEADLINE_S = 30.0  # then `NotExecuted`
 HEARD_DEADLINE_S = 600.0  # the deadline for what has to become old on the EVM chain first
-HELD_S = 1.0  # a node may wait so long for an envelope's block, before it answers
+HELD_MS = 1_000  # a node may wait so long for an envelope's block, before it answers
 SPREAD_AFTER_S = 5.0  # without an outcome: all nodes are given the envelope, again and again
 PROOF_ATTEMPTS_MAX = 3  # requests for a proof of a payment or a revocation; then `OutcomeUnknown`
 EXPLAINED_DEADLINE_S = 5.0  # to look up why an action was rejected; then its code has to do
@@ -225,7 +224,8 @@ class Outcomes(Renewing):
 
         The first request for an envelope from here waits at the node, and is usually the only one.
         """
-        may_hold = self._submitter.lately.find(identity) is not None and deadline_s > 2 * HELD_S
+        has_time = deadline_s > 2 * HELD_MS / 1_000
+        may_hold = has_time and self._submitter.lately.find(identity) is not None
         state, spread_at = "unknown to the node", trio.current_time() + SPREAD_AFTER_S
 
         async def ask() -> EnvelopeView | None:
@@ -261,8 +261,7 @@ class Outcomes(Renewing):
         with suppress(trio.WouldBlock, faults.ClientFault):
             self._nodes.held.acquire_nowait()
             try:
-                path, wait_ms = envelope_path(identity), round(1_000 * HELD_S)
-                found = await self._nodes.get(path, EnvelopeView, wait_ms=wait_ms)
+                found = await self.envelope(identity, wait_ms=HELD_MS)
             finally:
                 self._nodes.held.release()
             return found if found.state in _ENDED else None

@@ -144,9 +144,9 @@ async def test_a_question_that_is_refused_is_no_refusal_of_the_order(
 ):
     node = await serve_node()
     async with client.Trader.connect(node.url, wallet) as trader:
-        sent, ask, faults = await trader.cancel_all(), trader.envelope, [fault]
+        sent, ask, faults = await trader.cancel_all(), trader.envelope, [fault, fault]
 
-        async def busy(identity):
+        async def busy(identity, **_):
             if faults:
                 raise faults.pop()
             return await ask(identity)

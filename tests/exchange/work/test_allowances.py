@@ -1,8 +1,7 @@
 """All work is charged to an allowance, which only money and fees refill."""
 
-from dataclasses import replace
-
 import pytest
+from msgspec.structs import replace
 
 from outcry.exchange import BlockInput, unsealed
 from outcry.exchange.admission import are_exits

@@ -40,6 +40,7 @@ async def test_each_request_is_answered_with_the_block(world, monkeypatch):
         for _ in range(2):
             nursery.start_soon(hear)
         await until(lambda: len(lookups) == 2)
+        assert world.node.wishes == 2, "a resting network is woken before the wait"
         await world.block()
     assert states == ["executed"] * 2
 
