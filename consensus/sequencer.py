@@ -303,7 +303,7 @@ class Sequencer:
     def _sort(self, item: bytes, reports: _Reports, time_ms: int) -> None:
         """Note whether an envelope that waits is ready, or may come before one that is."""
         committee = self._committee
-        if reports.power >= committee.quorum:
+        if committee.is_quorum(reports.power):
             reports.waits = False
             self._ready[item] = time_ms
             self._close.pop(item, None)

@@ -154,9 +154,11 @@ class World:
             if not replica.take(event, now):
                 assert max(self.now, replica.wake_ms() - member.fast_ms) >= member.wake
                 return
+            effects = replica.handle(consensus.Tick(), now)
         except consensus.SENDERS_FAULTS as fault:
             member.faults.append(fault)
-        self._carry_out(member, replica.handle(consensus.Tick(), now))
+            effects = replica.handle(consensus.Tick(), now)
+        self._carry_out(member, effects)
 
     # Effects
 

@@ -61,8 +61,11 @@ def move_away(world, index, ms):
         row[index] += ms
 
 
-def test_a_dead_leader_stalls_orders_for_one_quick_timeout():
+@pytest.mark.parametrize("is_occupied", [False, True])
+def test_a_dead_leader_stalls_orders_for_one_quick_timeout(is_occupied):
     world = warm()
+    for index in world.voters():
+        world.replica(index).slow_down(0, is_occupied=is_occupied)
     world.crash(LAST)
     assert QUICK_TIMEOUT_MS <= max(waits_ms(world, 600)) < QUICK_TIMEOUT_MS + 150
 

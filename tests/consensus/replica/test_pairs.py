@@ -116,6 +116,18 @@ def test_occupied_validators_keep_pairs_though_rounds_are_slow():
     assert share_in_second_blocks(True) < 0.7 * share_in_second_blocks(False)
 
 
+def test_occupied_validators_link_once_for_each_pair_though_its_block_is_slow():
+    world = network(delay_ms=(14, 16))
+    for member in world.members:
+        member.replica.slow_down(0, is_occupied=True)
+    trade(world, 400)
+    began_ms = world.now
+    names = trade(world, 1_000)
+    pairs = len(world.said_since(began_ms, Kind.PROPOSAL)) // 2
+    assert len(world.said_since(began_ms, Kind.LINK)) <= 4 * (pairs + 2)
+    world.run_until(lambda: executed_everywhere(world, names), ms=500)
+
+
 @pytest.mark.long
 @pytest.mark.parametrize(
     "pauses_ms", sized([(0, 30, 200, 200)], [(0, 0, 0, 0), (0, 0, 0, 200), (0, 30, 200, 200)])
