@@ -28,8 +28,13 @@ can double its rate, and these do not pay:
   6% longer in the simulator. `fifty-two` has no gap between pairs, and gains nothing.
 - Recording an empty block together with the orders that follow it. A block takes at most 5% less,
   but reads and the features' services wait for each block to be recorded.
-- Giving the indexer only idle time. `makers` waits up to a quarter less on two cores, but a
+- Giving the indexer only idle time. `makers` waits no less than with a niceness of 10, and a
   saturated node would have to refuse queries of its history, or answer them with rows missing.
+- Reporting and sequencing bundles of envelopes. Reports, the sequencer and the bytes of blocks take
+  4 to 8% of a validator's time, and each envelope would still need its signature checked.
+- A faster tree of accounts. It takes 2.5 of the 7 µs of an order in `engine`, which is less than 1%
+  of what a validator spends on that order.
+- Huge pages. A block makes about 7,000 calls with cold caches, and they take as long with them.
 
 At 100 orders a second, a block takes 16 to 20 ms of that machine's processor time, two thirds of it
 in the agreement's process. In `mirror-most` that process fills a core, a quarter of it with
