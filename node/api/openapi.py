@@ -1,6 +1,7 @@
 """The OpenAPI 3.1 document, generated from the table of routes: it cannot say anything else."""
 
 from collections.abc import Mapping, Sequence
+from inspect import cleandoc
 from typing import Any, Final
 
 import msgspec
@@ -110,12 +111,13 @@ def _plain(schema: Any) -> Any:
 
 
 def _operation(route: Route, shapes: _Shapes) -> dict[str, Any]:
+    parameters = shapes.parameters(route.parameters)
     operation: dict[str, Any] = {
         "summary": route.summary,
         "operationId": route.handler.__name__
         + route.path.replace("/", "_").replace("{", "").replace("}", ""),
         "tags": [route.path.split("/")[2] if route.path.count("/") > 1 else "node"],
-        "parameters": [*_parameters(route, shapes.parameters(route.parameters)), _INTEGERS],
+        "parameters": [*_parameters(route, parameters), _INTEGERS],
         "responses": {
             "200": {"description": "OK", "content": _content(route, shapes)},
             "default": {
@@ -124,6 +126,8 @@ def _operation(route: Route, shapes: _Shapes) -> dict[str, Any]:
             },
         },
     }
+    if parameters.get("properties") and "description" in parameters:
+        operation["description"] = cleandoc(parameters["description"])
     if route.history:
         operation["x-history"] = list(route.history)
         for response in operation["responses"].values():

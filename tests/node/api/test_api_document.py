@@ -24,6 +24,11 @@ def test_path_parameters_are_declared_as_such():
         assert all(item["required"] for item in operation["parameters"] if item["in"] == "path")
 
 
+def test_an_operation_explains_its_parameters():
+    assert "`wait_ms`" in DOCUMENT["paths"]["/v1/envelopes/{id}"]["get"]["description"]
+    assert "description" not in DOCUMENT["paths"]["/v1/status"]["get"]
+
+
 TRADE = {"number": 1, "time_ms": 0, "height": 1, "price": 5, "size": 1}
 TRADE |= {"side": "buy", "maker_order": 1, "taker_order": 2}
 
