@@ -30,7 +30,7 @@ log = structlog.get_logger(__name__)
 
 INBOX_EVENTS_MAX = 16_384  # more messages of validators are dropped
 EVENTS_PER_FLUSH_MAX = 512  # more wait for the next flush
-STEPS_HERE_MAX = 8  # by readers in a row; then the messages of a burst share one step
+STEPS_HERE_MAX = 8  # steps that readers take in a row; further messages share one step
 UNEXECUTED_BLOCKS_MAX = 512  # agreement waits for execution at this distance
 IDLE_MS_MAX = 1_000  # the replica is asked again after this, whatever it says
 QUICK_FLUSH_MS_MAX = 2.0  # a slower disk is written in a thread

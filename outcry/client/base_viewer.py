@@ -302,9 +302,9 @@ class BaseViewer(Listener, AccountOrderQueries, MarketDataQueries, ViewerFeature
     ) -> views.EnvelopeView:
         """Return the status of an envelope.
 
-        If it is only accepted, the node waits up to `wait_ms` for its block, at most 5 seconds.
+        If it is only accepted, the node waits up to `wait_ms` for its block.
 
-        Errors: E404 if the node does not know it.
+        Errors: E404 if the node does not know it, E401 if `wait_ms` is above 5,000.
         """
         path = f"/v1/envelopes/0x{envelope_id(identity).hex()}"
         return await self._nodes.get(path, views.EnvelopeView, wait_ms=wait_ms)

@@ -30,8 +30,8 @@ LONE_TURN_ITEMS_MIN = 16  # of the only late queue: its turns must not make othe
 LATE_MS = 200  # a queue is late if its first envelope has waited so long,
 LATE_ITEMS_MIN = 32  # and it has so many: fewer show no more than a hiccup of this machine
 LATE_QUEUES_MIN = 2  # then this node is behind; one queue may be that of a validator who floods
-AWAITED_TURNS_MAX = 2  # the one under way and the next; a fetch waits for no more,
-AWAITED_MS_MAX = 100  # and no longer
+AWAITED_TURNS_MAX = 2  # a fetch waits for the turn under way and the next one, at most
+AWAITED_MS_MAX = 100  # a fetch waits no longer for those turns
 
 
 class _Pushed(msgspec.Struct, frozen=True, gc=False):

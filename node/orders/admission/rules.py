@@ -23,8 +23,7 @@ from outcry.node.orders.unsealing.unsealing import Unsealing
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.sealing import BadSeal
 
-SEAL_LEFT_MS_MIN = 2_000  # what is sealed to the set of the epoch before, and comes when less is
-#                           left of this one, might not get its place in time: refused with E020
+SEAL_LEFT_MS_MIN = 2_000  # of an epoch; with less left, seals to the set before it get E020
 
 
 class AdmissionRules:

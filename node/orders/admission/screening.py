@@ -18,7 +18,7 @@ log = structlog.get_logger(__name__)
 
 AT_ONCE_ITEMS_MAX = 12  # are verified without a thread, in about a millisecond
 VOUCHED_AT_ONCE_ITEMS_MAX = 32  # that workers have found right are read without a thread
-BOXES_AT_ONCE_ITEMS_MAX = 20  # that are tried again without a thread; most have a cached secret
+BOXES_AT_ONCE_ITEMS_MAX = 20  # boxes that are tried again at once; more take a thread
 
 Verdict = Admitted | Unproved | RemoteFault
 Screened = list[Verdict]
