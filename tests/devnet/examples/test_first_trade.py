@@ -59,6 +59,7 @@ def _steady_price(small_cluster):
     """A market order pays at most 5% more than the index, which must not walk below 1 USD."""
     steer(small_cluster.layout, {XOM: PRICE})
     with Viewer.connect(small_cluster.node("v0").api) as viewer:
+        wait_until(viewer.perpetuals)  # the first block opens these markets
         wait_until(lambda: viewer.perpetuals.market(XOM).index == viewer.grid(XOM).price(PRICE))
     yield
     steer(small_cluster.layout, {XOM: None})
