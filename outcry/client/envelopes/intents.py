@@ -55,7 +55,6 @@ class Intent:
     on_signed: Callable[[bytes], None] | None = None
     is_shown_by: "Callable[[ProvenAccount], bool] | None" = None
     outcome: "tuple[bytes, EnvelopeView] | None" = None
-    signed_s: float = 0.0
 
     @cached_property  # few intents need their locks
     def signing_again(self) -> trio.Lock:
@@ -75,7 +74,7 @@ class SentLately:
     def note(self, intent: Intent, identity: bytes, wire: bytes) -> None:
         """Remember an envelope that is about to be sent, and make it the current one."""
         intent.wires[identity] = wire
-        intent.current, intent.signed_s = identity, trio.current_time()
+        intent.current = identity
         self._items[identity] = intent
         if len(self._items) > SENT_ITEMS_MAX:
             del self._items[next(iter(self._items))]
