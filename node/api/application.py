@@ -18,7 +18,6 @@ from starlette.types import Receive, Scope, Send
 from outcry.answers.queries import Nothing
 from outcry.features.parts.api import ApiPart
 from outcry.node.api.allowance import Allowance
-from outcry.node.api.awaited import AwaitedEnvelopes
 from outcry.node.api.channels.registry import make_channels
 from outcry.node.api.graphql.service import GRAPHQL_ROUTE, GraphQL
 from outcry.node.api.hub import Hub
@@ -61,6 +60,7 @@ from outcry.node.api.stream import Streams
 from outcry.node.directory import EMPTY, Directory
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
 from outcry.node.telemetry.repetition import flush_repeated
+from outcry.primitives.runtime.news import News
 
 STREAM_PATH: Final = "/v1/stream"
 _MIDDLEWARE: Final = Shown(
@@ -134,7 +134,7 @@ class Application:
             exports=ResponseSlots(EXPORTS_MAX, EXPORTS_PER_CLIENT_MAX),
             metrics=lambda: (metric for source in self.sources for metric in source()),
             sessions=Sessions(node),
-            awaited=AwaitedEnvelopes(),
+            recorded=News(),
             graphql=lambda call: self.graphql.answer(call),
             directory=directory,
         )
@@ -142,7 +142,8 @@ class Application:
         self.graphql: GraphQL = GraphQL(self.middleware, services.allowance, ROUTES, DOCUMENT)
         self.hub = Hub(node, make_channels(services))
         self.streams = Streams(services, self.hub, self.middleware)
-        self.hub.on_batch += services.awaited.wake, self.streams.push_outcomes
+        self.hub.on_batch.append(lambda block: services.recorded.announce(*block.transactions))
+        self.hub.on_batch.append(self.streams.push_outcomes)
         self.posts = Posts(self.middleware, self.proxies, self.bodies, ENVELOPE_ROUTES)
         starlette = Starlette(
             routes=[

@@ -23,7 +23,6 @@ from outcry.answers.history import HistoryKind
 from outcry.answers.parameters import PageQuery
 from outcry.answers.queries import Nothing, Query
 from outcry.node.api.allowance import Allowance
-from outcry.node.api.awaited import AwaitedEnvelopes
 from outcry.node.api.integers import PARAMETER, Integers, form_named, written
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.sending import ResponseSlots
@@ -34,6 +33,7 @@ from outcry.node.directory import EMPTY, Directory
 from outcry.node.faults import BadRequest
 from outcry.node.telemetry.metrics import Metric
 from outcry.primitives.codec import UNDECODABLE
+from outcry.primitives.runtime.news import News
 from outcry.primitives.text.mismatch import request_mismatch
 
 QUERY_FIELDS_MAX: Final = 16  # more parameters in one query: refused with E401
@@ -65,7 +65,7 @@ class Services:
     exports: ResponseSlots
     metrics: Callable[[], Iterable[Metric]]
     sessions: Sessions
-    awaited: AwaitedEnvelopes
+    recorded: News  # of envelopes, when their blocks are
     graphql: Callable[["Call[Any, Any]"], Awaitable[Any]]
     directory: Directory = EMPTY
 

@@ -94,14 +94,14 @@ class EnvelopeQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 async def read_envelope(call: Call[EnvelopeQuery, Nothing]) -> EnvelopeStatus:
     """The status of an envelope. Errors: `NotFound`."""
     name, wait_ms = unhexed(call.parameters.id), call.parameters.wait_ms
-    with call.services.awaited.watch(name) as recorded:
-        status = await call.node.envelope(name)
-        if status is None or status.height is None:
-            call.node.want_blocks()  # its sender may be waiting for it to expire
-            if wait_ms and status is not None:
-                with trio.move_on_after(wait_ms / 1_000):
-                    await recorded.wait()
-                status = await call.node.envelope(name)
+    recorded = call.services.recorded.of(name)  # first, so that no block passes unnoticed
+    status = await call.node.envelope(name)
+    if status is None or status.height is None:
+        call.node.want_blocks()  # its sender may be waiting for it to expire
+        if wait_ms and status is not None:
+            with trio.move_on_after(wait_ms / 1_000):
+                await recorded.wait()
+            status = await call.node.envelope(name)
     if status is None:
         raise NotFound(
             "this node does not know that envelope; ask the node that gave you the receipt"

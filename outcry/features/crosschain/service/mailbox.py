@@ -11,6 +11,7 @@ import trio
 
 from outcry.features.crosschain.types.messages import RelayedRefusal
 from outcry.features.crosschain.types.terms import LockTerms
+from outcry.primitives.runtime.news import News
 
 KEPT_S: Final = 60  # then a request is forgotten, with its refusal
 _CURSOR_BITS: Final = 52  # so that a cursor is exact in JavaScript
@@ -42,20 +43,20 @@ class SwapMailbox:
         self.requests: OrderedDict[bytes, _Kept] = OrderedDict()
         self.swaps: WeakValueDictionary[bytes, RequestedSwap] = WeakValueDictionary()
         self.cursor = secrets.randbits(_CURSOR_BITS)  # so that another node's is out of range
-        self._news: WeakValueDictionary[bytes, trio.Event] = WeakValueDictionary()
+        self._news = News()
 
     def add(self, lock_id: bytes, terms: LockTerms, wire: bytes) -> None:
         """Keep a new request, and wake its solver."""
         self.cursor += 1
         swap = self.swaps.setdefault(lock_id, RequestedSwap(terms))
         self.requests[wire] = _Kept(self.cursor, trio.current_time() + KEPT_S, swap)
-        self._wake(terms.solver)
+        self._news.announce(terms.solver)
 
     def answer(self, lock_id: bytes, refusal: RelayedRefusal | None = None) -> None:
         """Note that a lock has opened, has changed, or was refused, and wake both sides."""
         if swap := self.swaps.get(lock_id):
             swap.is_answered, swap.refusal = True, refusal
-        self._wake(lock_id)
+        self._news.announce(lock_id)
 
     def forget_old(self) -> None:
         """Forget the requests whose time is over."""
@@ -77,8 +78,4 @@ class SwapMailbox:
 
     def news(self, name: bytes) -> trio.Event:
         """The event of a solver's next request, or of a lock's next change."""
-        return self._news.setdefault(name, trio.Event())
-
-    def _wake(self, name: bytes) -> None:
-        if (event := self._news.pop(name, None)) is not None:
-            event.set()
+        return self._news.of(name)
